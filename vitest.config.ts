@@ -14,7 +14,7 @@ function defineTier(name: string, suffix: string, others: string[]): TestProject
   const timeout = process.env.LOCKSTEP_LONG === "1" ? 1_200_000 : 300_000;
   // The projects do not extend the root: its `maxWorkers` would then win over `--maxWorkers`.
   const common = {
-    setupFiles: ["test/run/tune-v8.ts", "test/run/time-file.ts"],
+    setupFiles: ["test/run/tune-v8.ts", "test/run/time-file.ts", "test/run/remove-folders.ts"],
     // Many tests start Java or other processes: a loaded machine must not make them fail.
     testTimeout: timeout,
     hookTimeout: timeout,

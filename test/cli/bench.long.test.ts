@@ -1,12 +1,11 @@
 /** The long cases of bench.test.ts. */
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
+import { makeTemporaryFolder } from "../temporary.ts";
 import { lockstep } from "./program.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "lockstep-bench-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = makeTemporaryFolder();
 
 test("a short lockstep bench hour measures three servers, and their restart", async () => {
   const samples = join(folder, "samples.csv");

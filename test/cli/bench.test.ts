@@ -1,11 +1,9 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
+import { makeTemporaryFolder } from "../temporary.ts";
 import { lockstepAgain } from "./program.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "lockstep-bench-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = makeTemporaryFolder();
 
 test("lockstep bench --list has every benchmark, also those that run only if they are named", async () => {
   const { stdout } = await lockstepAgain(["bench", "--list"]);

@@ -2,11 +2,11 @@
  * The certificates that docs/server.md describes, made by the programs that it names.
  */
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { until } from "../server/transport/pair.ts";
+import { makeTemporaryFolder } from "../temporary.ts";
 import { lockstepAgain, MAIN, ROOT } from "./program.ts";
 
 const DOCUMENT = readFileSync(join(ROOT, "docs/server.md"), "utf8");
@@ -29,7 +29,7 @@ function commands(beginning: string): readonly string[] {
 
 describe.skipIf(Number(major) < 3)("with the certificates of docs/server.md", () => {
   beforeAll(() => {
-    folder = mkdtempSync(join(tmpdir(), "lockstep-certificates-"));
+    folder = makeTemporaryFolder();
     for (const command of commands("openssl")) {
       const { status, stderr } = spawnSync("sh", ["-c", command], {
         cwd: folder,
@@ -41,7 +41,6 @@ describe.skipIf(Number(major) < 3)("with the certificates of docs/server.md", ()
 
   afterAll(() => {
     server?.kill("SIGKILL");
-    rmSync(folder, { recursive: true, force: true });
   });
 
   test("a server serves its clients over TCP and HTTPS, and nobody else", async () => {

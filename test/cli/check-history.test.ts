@@ -1,13 +1,12 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, describe, expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import { checkCommand } from "../../src/cli/check/check.ts";
 import { History } from "../../src/fuzz/cluster/workload/history.ts";
 import type { StoreAnswer } from "../../src/server/state-machine/index.ts";
+import { makeTemporaryFolder } from "../temporary.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "lockstep-history-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = makeTemporaryFolder();
 
 async function check(file: string, ...more: readonly string[]) {
   let stdout = "";

@@ -1,9 +1,9 @@
 /** `lockstep check --open`: the explorer, or the report, is written and handed to the browser. */
-import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { chmodSync, existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { beforeAll, describe, expect, test } from "vitest";
+import { makeTemporaryFolder } from "../temporary.ts";
 import { divergingTrace, write } from "../trace-check/reports/run-check.ts";
 import { lockstepAgain } from "./program.ts";
 
@@ -13,7 +13,7 @@ describe.skipIf(process.platform === "win32")("lockstep check --open", () => {
   let browser = "";
   const opened = () => join(folder, "opened");
   beforeAll(async () => {
-    folder = mkdtempSync(join(tmpdir(), "lockstep-open-"));
+    folder = makeTemporaryFolder();
     trace = await write(join(folder, "bad.ndjson"), await divergingTrace());
     browser = join(folder, "browser");
     // The file is renamed, so that a test never reads it before it is written.
@@ -21,7 +21,6 @@ describe.skipIf(process.platform === "win32")("lockstep check --open", () => {
     writeFileSync(browser, `#!/bin/sh\n${script}\n`);
     chmodSync(browser, 0o755);
   });
-  afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
   const open = (program: string, ...args: readonly string[]) =>
     lockstepAgain(["check", "--engine", "compiled", "--open", ...args], {

@@ -1,22 +1,20 @@
 /** `lockstep check` never overwrites its input. */
-import { mkdtempSync, readFileSync, rmSync, symlinkSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { beforeAll, describe, expect, test } from "vitest";
 import { CommandError } from "../../src/cli/command.ts";
+import { makeTemporaryFolder } from "../temporary.ts";
 import { check, divergingTrace, write } from "../trace-check/reports/run-check.ts";
 
-let folder = "";
+const folder = makeTemporaryFolder();
 let trace = "";
 let before = "";
 beforeAll(async () => {
-  folder = mkdtempSync(join(tmpdir(), "lockstep-overwriting-"));
   trace = join(folder, "traces", "a.ndjson");
   await write(trace, await divergingTrace());
   before = readFileSync(trace, "utf8");
   symlinkSync(join(folder, "traces"), join(folder, "link"));
 });
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 async function errorOf(...args: readonly string[]): Promise<string> {
   const error = await check(...args).catch((thrown: unknown) => thrown);

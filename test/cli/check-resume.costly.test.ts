@@ -2,24 +2,23 @@
  * `lockstep check --resume`: an interrupted check continues, and gives the same result as a whole
  * one.
  */
-import { mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { beforeAll, describe, expect, test } from "vitest";
 import { CommandError } from "../../src/cli/command.ts";
 import type { TraceToCheck } from "../../trace-check/index.ts";
+import { makeTemporaryFolder } from "../temporary.ts";
 import { check, valid, write } from "../trace-check/reports/run-check.ts";
 
 /** The first part has 200 of them, and the second the rest. */
 const FILES = 210;
 
-let folder = "";
+const folder = makeTemporaryFolder();
 let traces = "";
 /** The result of a complete check, and its journal. */
 let whole: Awaited<ReturnType<typeof report>>;
 let known = "";
 beforeAll(async () => {
-  folder = await mkdtemp(join(tmpdir(), "lockstep-resume-"));
   traces = join(folder, "traces");
   const short: TraceToCheck = { ...valid, events: valid.events.slice(0, 4) };
   const index = valid.events.findIndex(({ action }) => action === "Apply");
@@ -49,7 +48,6 @@ beforeAll(async () => {
   expect(begun.first).toBe(`checked 0 of ${FILES + 3} files`);
   known = await readFile(journal, "utf8");
 });
-afterAll(() => rm(folder, { recursive: true, force: true }));
 
 /** The journal of a complete check. */
 async function journalOf(name: string): Promise<string> {

@@ -1,18 +1,18 @@
 /** A backup whose leader stops in order. */
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { writeBackup } from "../../src/cli/client/backup.ts";
 import { freePorts } from "../../src/fuzz/cluster/network/ports.ts";
 import { KeyValueMachine, type NodeServer, StoreClient, startServer } from "../../src/index.ts";
+import { makeTemporaryFolder } from "../temporary.ts";
 
 let folder: string;
 let running: NodeServer[];
 let client: StoreClient;
 
 beforeEach(async () => {
-  folder = mkdtempSync(join(tmpdir(), "lockstep-backup-"));
+  folder = makeTemporaryFolder();
   const ports = await freePorts(3);
   const servers = Object.fromEntries(ports.map((port, at) => [`s${at + 1}`, `127.0.0.1:${port}`]));
   const common = { clusterId: "c", servers, segmentBytes: 2 ** 18 };
@@ -33,7 +33,6 @@ beforeEach(async () => {
 afterEach(async () => {
   client.close();
   await Promise.all(running.map((server) => server.stop()));
-  rmSync(folder, { recursive: true });
 });
 
 /** The server of the first backup stops before its first part. */

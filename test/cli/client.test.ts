@@ -1,7 +1,6 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, afterEach, beforeEach, describe, expect, test } from "vitest";
+import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import type { CommandIo } from "../../src/cli/command.ts";
 import { COMMANDS } from "../../src/cli/commands.ts";
 import { dispatch } from "../../src/cli/dispatch.ts";
@@ -9,8 +8,9 @@ import { HttpApi } from "../../src/server/endpoints/http-api.ts";
 import { makeAuthority, makeCertificate } from "../server/certificates.ts";
 import { FakeCluster, openListeners } from "../server/client/fake-cluster.ts";
 import { closeNodes } from "../server/transport/pair.ts";
+import { makeTemporaryFolder } from "../temporary.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "lockstep-client-"));
+const folder = makeTemporaryFolder();
 let cluster: FakeCluster;
 let servers: string;
 
@@ -27,8 +27,6 @@ afterEach(closeNodes);
 /** A parser cites the whole of it, with its newline. */
 const SHORT = join(folder, "short.json");
 writeFileSync(SHORT, "hello\n");
-
-afterAll(() => rmSync(folder, { recursive: true }));
 
 async function client(...args: readonly string[]) {
   return await clientWith({ LOCKSTEP_SERVERS: servers }, ...args);

@@ -1,8 +1,8 @@
 /** What completions.test.ts and its long cases share. */
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect, onTestFinished } from "vitest";
+import { expect } from "vitest";
+import { makeTemporaryFolder } from "../temporary.ts";
 import { lockstepAgain, runProgram } from "./program.ts";
 
 /** A line, and what the Tab key offers at its end. The folder has the file Smile.cfg. */
@@ -63,8 +63,7 @@ const PRESS_TAB = {
 };
 
 export async function expectCompletions(shell: keyof typeof PRESS_TAB): Promise<void> {
-  const cwd = mkdtempSync(join(tmpdir(), "lockstep-completions-"));
-  onTestFinished(() => rmSync(cwd, { recursive: true }));
+  const cwd = makeTemporaryFolder();
   writeFileSync(join(cwd, "script"), (await lockstepAgain(["completions", shell])).stdout);
   writeFileSync(join(cwd, "Smile.cfg"), "");
   const commands = PRESS_TAB[shell](CASES.map(([line]) => line)).join("\n");

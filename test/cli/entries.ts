@@ -1,8 +1,8 @@
 /** What must hold for the entries of the library, in a clone and in the package. */
-import { cpSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { cpSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect, onTestFinished } from "vitest";
+import { expect } from "vitest";
+import { makeTemporaryFolder } from "../temporary.ts";
 import { ROOT, runProgram } from "./program.ts";
 
 /** Runs a module that may import the package. @returns the JSON that it prints */
@@ -69,8 +69,7 @@ const WATCH_THREADS = `data:text/javascript,${encodeURIComponent(`
 
 /** The threads of the command run its bundle, and give the verdicts. */
 export async function expectThreadsInBundle(main: string): Promise<void> {
-  const folder = mkdtempSync(join(tmpdir(), "lockstep-entries-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = makeTemporaryFolder();
   for (const name of ["a.ndjson", "b.ndjson"]) {
     cpSync(join(ROOT, "docs/examples/one-write.ndjson"), join(folder, name));
     // Threads start only for many bytes.

@@ -2,19 +2,12 @@
 
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
-import {
-  copyFileSync,
-  existsSync,
-  mkdtempSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from "node:fs";
+import { copyFileSync, existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { get } from "node:http";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { describe, expect, onTestFinished, test } from "vitest";
 import type { EmbeddedSteps } from "../../src/teach/explorer/model/embedded.ts";
+import { makeTemporaryFolder } from "../temporary.ts";
 import { lockstepAgain, MAIN, ROOT } from "./program.ts";
 
 const EXAMPLES = join(ROOT, "spec", "examples");
@@ -29,11 +22,7 @@ function traceIn(page: string): EmbeddedSteps {
 }
 
 describe("lockstep explore", () => {
-  let folder = "";
-  beforeAll(() => {
-    folder = mkdtempSync(join(tmpdir(), "lockstep-explore-"));
-  });
-  afterAll(() => rmSync(folder, { recursive: true }));
+  const folder = makeTemporaryFolder();
 
   test("--out writes one file, with the trace that is named in it", async () => {
     const file = join(folder, "page.html");

@@ -1,12 +1,11 @@
-import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, expect, test, vi } from "vitest";
+import { expect, test, vi } from "vitest";
 import { messageOf } from "../../src/cli/command.ts";
 import { explainFolderError } from "../../src/cli/serve/folder-errors.ts";
+import { makeTemporaryFolder } from "../temporary.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "lockstep-folder-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = makeTemporaryFolder();
 
 function explain(code: string, fields: object, own = folder): string {
   const error = Object.assign(new Error(`${code}: it failed`), { code, syscall: "open" }, fields);

@@ -1,13 +1,11 @@
 /** What the fuzzer leaves in a folder that already has other files. */
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect } from "vitest";
 import { saveFailure } from "../../src/cli/fuzz/failure-files.ts";
+import { test } from "../temporary.ts";
 
-test("no schedule is left beside the trace of another failure", () => {
-  const folder = mkdtempSync(join(tmpdir(), "lockstep-files-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+test("no schedule is left beside the trace of another failure", ({ folder }) => {
   writeFileSync(join(folder, "seed-1.ndjson"), "another trace");
   const output = { folder, replayOf: () => "replay", warn: expect.unreachable };
   saveFailure(output, "seed-1", { schedule: "schedule", trace: "trace" });

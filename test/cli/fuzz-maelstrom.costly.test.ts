@@ -1,17 +1,16 @@
 /** `lockstep fuzz --maelstrom` with real processes. test/fuzz/maelstrom has runs in virtual time. */
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { existsSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, describe, expect, test, vi } from "vitest";
+import { describe, expect, test, vi } from "vitest";
 import { maelstromOptions } from "../../src/cli/fuzz/maelstrom-options.ts";
 import { runCampaign } from "../../src/fuzz/maelstrom/campaign.ts";
 import { sampled } from "../sample.ts";
+import { makeTemporaryFolder } from "../temporary.ts";
 import { lockstepAgain, MAIN, ROOT } from "./program.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "lockstep-maelstrom-"));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = makeTemporaryFolder();
 
 const INIT_OK = `read line; echo '{"src":"n0","dest":"c0","body":{"type":"init_ok","in_reply_to":1}}'`;
 /** To two nodes, so that one of them is not the sender. */

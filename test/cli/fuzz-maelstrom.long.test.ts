@@ -1,12 +1,11 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdtempSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { expectRate } from "../rate.ts";
+import { makeTemporaryFolder } from "../temporary.ts";
 import { lockstepAgain, ROOT } from "./program.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "lockstep-maelstrom-"));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = makeTemporaryFolder();
 const EXAMPLE = `"${process.execPath}" docs/examples/maelstrom-node.mjs`;
 
 function fuzzExample(flags: string, ...args: readonly string[]) {

@@ -1,13 +1,12 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { cpSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { cpSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
+import { makeTemporaryFolder } from "../temporary.ts";
 import { lockstepAgain, MAIN, ROOT } from "./program.ts";
 
-const cwd = mkdtempSync(join(tmpdir(), "lockstep-search-"));
-afterAll(() => rmSync(cwd, { recursive: true, force: true }));
+const cwd = makeTemporaryFolder();
 
 const SCRIPT = join(ROOT, "test", "fuzz", "adapter", "misbehaving.mjs");
 const exec = (mode: string) => [

@@ -1,16 +1,15 @@
 /** `--for`, `--workers` and `--keep-going` on our own core and on whole servers. */
-import { existsSync, mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, expect, onTestFinished, test, vi } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { fuzzCommand } from "../../src/cli/fuzz/fuzz.ts";
 import { Simulator } from "../../src/fuzz/targets/whole-servers/simulator.ts";
 import type { Violation } from "../../src/fuzz/targets/whole-servers/world.ts";
 import { runWithStreams } from "../support/run-with-streams.ts";
+import { makeTemporaryFolder } from "../temporary.ts";
 import { lockstepAgain } from "./program.ts";
 
-const cwd = mkdtempSync(join(tmpdir(), "lockstep-fuzz-targets-"));
-afterAll(() => rmSync(cwd, { recursive: true, force: true }));
+const cwd = makeTemporaryFolder();
 
 async function fuzz(...args: string[]) {
   const { exitCode, stdout } = await lockstepAgain(["fuzz", "--json", ...args], { cwd });

@@ -1,21 +1,15 @@
 import { spawn } from "node:child_process";
 import { createHash } from "node:crypto";
-import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { mkdir, readdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
+import { makeTemporaryFolder } from "../temporary.ts";
 import { lockstepAgain, MAIN, type ProgramResult, ROOT, runProgram } from "./program.ts";
 
 /** An environment without Java. */
 const NO_JAVA = { PATH: "/nowhere", HOME: "/nowhere" };
 
-let folder = "";
-beforeAll(async () => {
-  folder = await mkdtemp(join(tmpdir(), "lockstep-fuzz-"));
-});
-afterAll(async () => {
-  await rm(folder, { recursive: true });
-});
+const folder = makeTemporaryFolder();
 
 /** Runs the command in a new process. */
 function fuzzInNewProcess(...args: readonly string[]): Promise<ProgramResult> {

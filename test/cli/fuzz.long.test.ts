@@ -1,16 +1,8 @@
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
+import { makeTemporaryFolder } from "../temporary.ts";
 import { MAIN, runProgram } from "./program.ts";
 
-let folder = "";
-beforeAll(async () => {
-  folder = await mkdtemp(join(tmpdir(), "lockstep-fuzz-"));
-});
-afterAll(async () => {
-  await rm(folder, { recursive: true });
-});
+const folder = makeTemporaryFolder();
 
 describe("lockstep fuzz", () => {
   test("checks every trace with TLC on request", async () => {

@@ -1,8 +1,8 @@
 import { spawn } from "node:child_process";
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
+import { makeTemporaryFolder } from "../temporary.ts";
 import { lockstep, lockstepAgain, MAIN, ROOT, runProgram } from "./program.ts";
 
 /** The commands, by what `lockstep --help` lists. */
@@ -13,15 +13,7 @@ async function commands(): Promise<readonly string[]> {
 }
 
 /** A machine without Java: a PATH with nothing on it, and an empty home. */
-let bare: string;
-
-beforeAll(() => {
-  bare = mkdtempSync(join(tmpdir(), "lockstep-bare-"));
-});
-
-afterAll(() => {
-  rmSync(bare, { recursive: true, force: true });
-});
+const bare = makeTemporaryFolder();
 
 function withoutJava() {
   return { HOME: bare, LOCKSTEP_CACHE: join(bare, "cache"), PATH: bare, NO_COLOR: "1" };

@@ -1,19 +1,10 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
+import { makeTemporaryFolder } from "../temporary.ts";
 import { lockstep, lockstepAgain } from "./program.ts";
 
 /** A machine without Java: a PATH with nothing on it, and an empty home. */
-let bare: string;
-
-beforeAll(() => {
-  bare = mkdtempSync(join(tmpdir(), "lockstep-bare-"));
-});
-
-afterAll(() => {
-  rmSync(bare, { recursive: true, force: true });
-});
+const bare = makeTemporaryFolder();
 
 function withoutJava() {
   return { HOME: bare, LOCKSTEP_CACHE: join(bare, "cache"), PATH: bare, NO_COLOR: "1" };

@@ -1,20 +1,19 @@
 /** The usual output of the commands fits a terminal of 80 columns, and counters come on request. */
-import { mkdtempSync, rmSync, symlinkSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { symlinkSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { runLoop } from "../../src/cli/start/loop.ts";
 import { summaryText } from "../../src/cli/start/summary.ts";
 import { nameAfterWords } from "../../src/fuzz/moves/report.ts";
 import { ROOT } from "../docs/documents.ts";
+import { makeTemporaryFolder } from "../temporary.ts";
 import { lockstepAgain } from "./program.ts";
 
 const COLUMNS = 80;
 const COMMAND = /npx lockstep /;
 
-const cwd = mkdtempSync(join(tmpdir(), "lockstep-narrow-"));
+const cwd = makeTemporaryFolder();
 for (const name of ["docs", "spec"]) symlinkSync(join(ROOT, name), join(cwd, name));
-afterAll(() => rmSync(cwd, { recursive: true, force: true }));
 
 async function printLines(...args: string[]): Promise<string[]> {
   const env = { ...process.env, NO_COLOR: "1", LOCKSTEP_COLUMNS: `${COLUMNS}` };

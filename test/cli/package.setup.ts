@@ -2,27 +2,24 @@
 import {
   chmodSync,
   mkdirSync,
-  mkdtempSync,
   readdirSync,
   readFileSync,
   renameSync,
-  rmSync,
   symlinkSync,
   writeFileSync,
 } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, beforeAll, expect } from "vitest";
+import { beforeAll, expect } from "vitest";
 import { isLong } from "../sample.ts";
+import { makeTemporaryFolder } from "../temporary.ts";
 import { lockstepAgain, type ProgramResult, ROOT, runProgram } from "./program.ts";
 
-export let folder: string;
+export const folder = makeTemporaryFolder();
 export let elsewhere: string;
 /** The package, in `elsewhere`. */
 export let installed: string;
 
 beforeAll(async () => {
-  folder = mkdtempSync(join(tmpdir(), "lockstep-package-"));
   elsewhere = join(folder, "elsewhere");
   installed = join(elsewhere, "node_modules", "lockstep-raft");
   mkdirSync(elsewhere);
@@ -36,10 +33,6 @@ beforeAll(async () => {
   const tarball = join(folder, name);
   if (isLong) await npm(["install", "--prefer-offline", "--no-audit", "--no-fund", tarball]);
   else await unpack(tarball);
-});
-
-afterAll(() => {
-  rmSync(folder, { recursive: true, force: true });
 });
 
 /** Unpacks a package as `npm install` would, but faster. */

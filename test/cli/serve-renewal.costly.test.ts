@@ -1,18 +1,17 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, expect, test } from "vitest";
 import { makeAuthority, makeCertificate } from "../server/certificates.ts";
 import { until } from "../server/cluster.ts";
+import { makeTemporaryFolder } from "../temporary.ts";
 import { MAIN } from "./program.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "lockstep-renewal-"));
+const folder = makeTemporaryFolder();
 let child: ChildProcess | null = null;
 afterEach(() => {
   child?.kill("SIGKILL");
-  rmSync(folder, { recursive: true, force: true });
 });
 
 test("lockstep serve reloads its certificates at SIGHUP, and keeps the old ones while the files do not match", async () => {

@@ -1,12 +1,12 @@
 /** A backup of a cluster that runs, and the cluster that is founded from it. */
 import { type ChildProcess, spawn } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { freePorts } from "../../src/fuzz/cluster/network/ports.ts";
 import { StoreClient } from "../../src/index.ts";
 import { until } from "../server/cluster.ts";
+import { makeTemporaryFolder } from "../temporary.ts";
 import { lockstepAgain, MAIN, type ProgramResult } from "./program.ts";
 
 /** In a folder that the command has to make. */
@@ -16,7 +16,7 @@ let folder: string;
 let running: ChildProcess[];
 let env: NodeJS.ProcessEnv;
 beforeEach(async () => {
-  folder = mkdtempSync(join(tmpdir(), "lockstep-restore-"));
+  folder = makeTemporaryFolder();
   running = [];
   const ports = await freePorts(3);
   const servers = ports.map((port, index) => `s${index + 1}=127.0.0.1:${port}`);
@@ -24,7 +24,6 @@ beforeEach(async () => {
 });
 afterEach(() => {
   for (const child of running) child.kill("SIGKILL");
-  rmSync(folder, { recursive: true, force: true });
 });
 
 /** @returns what it logs */

@@ -1,11 +1,11 @@
 /** No ordinary signal ends a server without its orderly stop, and no flag of V8 changes beside it. */
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { freePorts } from "../../src/fuzz/cluster/network/ports.ts";
+import { makeTemporaryFolder } from "../temporary.ts";
 import { MAIN, runProgram } from "./program.ts";
 
 const PROBES = new URL("./serve-probes.mjs", import.meta.url).href;
@@ -13,11 +13,10 @@ const PROBES = new URL("./serve-probes.mjs", import.meta.url).href;
 let folder: string;
 let child: ChildProcess | undefined;
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "lockstep-signals-"));
+  folder = makeTemporaryFolder();
 });
 afterEach(() => {
   child?.kill("SIGKILL");
-  rmSync(folder, { recursive: true, force: true });
 });
 
 async function makeCommand(): Promise<string[]> {

@@ -5,30 +5,27 @@ import {
   constants,
   existsSync,
   mkdirSync,
-  mkdtempSync,
   openSync,
   readdirSync,
   readFileSync,
-  rmSync,
   writeFileSync,
   writeSync,
 } from "node:fs";
 import { createServer } from "node:net";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import { freePorts } from "../../src/fuzz/cluster/network/ports.ts";
+import { makeTemporaryFolder } from "../temporary.ts";
 import { lockstepAgain, MAIN, type ProgramResult } from "./program.ts";
 
 let folder: string;
 let running: ChildProcess[];
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "lockstep-serve-"));
+  folder = makeTemporaryFolder();
   running = [];
 });
 afterEach(() => {
   for (const child of running) child.kill("SIGKILL");
-  rmSync(folder, { recursive: true, force: true });
 });
 
 /** Writes the configuration of a single server, and returns its path. */

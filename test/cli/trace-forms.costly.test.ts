@@ -1,15 +1,14 @@
 /** Every command that takes a trace reads every form that `lockstep check` reads. */
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { TRACE_FORMS } from "../support/trace-forms.ts";
+import { makeTemporaryFolder } from "../temporary.ts";
 import { lockstepAgain, ROOT } from "./program.ts";
 
 const VALID = readFileSync(join(ROOT, "spec/examples/crash-and-restart.ndjson"), "utf8");
 const DIVERGING = VALID.replace('"currentTerm":1', '"currentTerm":7');
-const home = mkdtempSync(join(tmpdir(), "lockstep-forms-"));
-afterAll(() => rmSync(home, { recursive: true, force: true }));
+const home = makeTemporaryFolder();
 
 /** The exit code of each command. `--lint` checks no step, and a picture needs a divergence. */
 const COMMANDS = [

@@ -1,8 +1,7 @@
 /** A history that is too large to check for linearizability never passes, in any command. */
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, expect, test, vi } from "vitest";
+import { expect, test, vi } from "vitest";
 import type { CommandIo } from "../../src/cli/command.ts";
 import { fuzzCommand } from "../../src/cli/fuzz/fuzz.ts";
 import { runLoop } from "../../src/cli/start/loop.ts";
@@ -11,6 +10,7 @@ import { formatSchedule } from "../../src/fuzz/moves/schedule-file.ts";
 import { defaultParameters } from "../../src/fuzz/targets/core/campaign.ts";
 import { recordSchedule } from "../../src/fuzz/targets/core/schedule.ts";
 import { runWithStreams } from "../support/run-with-streams.ts";
+import { makeTemporaryFolder } from "../temporary.ts";
 
 /** With a budget of zero, every history is too large. */
 vi.mock("../../src/fuzz/history/linearizability.ts", async (original) => {
@@ -25,8 +25,7 @@ vi.mock("../../src/fuzz/history/linearizability.ts", async (original) => {
 
 const io: CommandIo = { stdout: () => {}, stderr: () => {}, env: {}, color: false };
 
-const folder = mkdtempSync(join(tmpdir(), "lockstep-undecided-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = makeTemporaryFolder();
 
 async function fuzz(...args: readonly string[]) {
   let stdout = "";

@@ -1,11 +1,12 @@
 /**
  * Paths that cannot be written: one line says what, where and what to do, and no result is lost.
  */
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { beforeAll, describe, expect, test } from "vitest";
 import { hasJava } from "../support/java.ts";
+import { makeTemporaryFolder } from "../temporary.ts";
 import { divergingTrace, write } from "../trace-check/reports/run-check.ts";
 import { lockstepAgain, type ProgramResult, ROOT } from "./program.ts";
 
@@ -13,14 +14,12 @@ import { lockstepAgain, type ProgramResult, ROOT } from "./program.ts";
 const UNWRITABLE = "/sys";
 const FULL = "/dev/full";
 
-let folder = "";
+const folder = makeTemporaryFolder();
 let diverging = "";
 beforeAll(async () => {
-  folder = mkdtempSync(join(tmpdir(), "lockstep-unwritable-"));
   diverging = join(folder, "diverging.ndjson");
   await write(diverging, await divergingTrace());
 });
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 interface Surroundings {
   readonly cwd?: string;

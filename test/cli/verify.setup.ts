@@ -1,16 +1,15 @@
 /** What verify.test.ts and its long cases share. */
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, beforeAll, expect } from "vitest";
+import { beforeAll, expect } from "vitest";
 import { CommandError } from "../../src/cli/command.ts";
 import { verifyCommand } from "../../src/cli/verify.ts";
 import { runWithStreams } from "../support/run-with-streams.ts";
+import { makeTemporaryFolder } from "../temporary.ts";
 import { committed, HEADER } from "../trace-check/handlers/lines.ts";
 import { check } from "../trace-check/reports/run-check.ts";
 
-export const folder = mkdtempSync(join(tmpdir(), "lockstep-verify-"));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+export const folder = makeTemporaryFolder();
 
 export function write(name: string, lines: readonly unknown[]): string {
   writeFileSync(join(folder, name), lines.map((line) => `${JSON.stringify(line)}\n`).join(""));

@@ -1,29 +1,27 @@
 /** The cluster of docs/server.md, word for word, but for ports that are free and `npx`. */
 import { type ChildProcess, spawn } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { freePorts } from "../../src/fuzz/cluster/network/ports.ts";
 import { lockstepAgain, MAIN, ROOT, runProgram } from "../cli/program.ts";
 import { until } from "../server/cluster.ts";
+import { makeTemporaryFolder } from "../temporary.ts";
 import { readDocument } from "./documents.ts";
 
 const [, SECTION = ""] = readDocument("docs/server.md").split("## Three servers on one machine\n");
 const PORTS = ["7001", "7002", "7003", "7004"];
 
 const servers = new Map<string, ChildProcess>();
-let folder: string;
+const folder = makeTemporaryFolder();
 let ports: readonly string[];
 
 beforeAll(async () => {
-  folder = mkdtempSync(join(tmpdir(), "lockstep-by-hand-"));
   ports = (await freePorts(PORTS.length)).map(String);
 });
 
 afterAll(() => {
   for (const server of servers.values()) server.kill("SIGKILL");
-  rmSync(folder, { recursive: true, force: true });
 });
 
 /** The fenced blocks of a language, up to the next heading; or of the section behind that. */

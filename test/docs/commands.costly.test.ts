@@ -5,16 +5,14 @@ import {
   copyFileSync,
   existsSync,
   mkdirSync,
-  mkdtempSync,
-  rmSync,
   symlinkSync,
   writeFileSync,
 } from "node:fs";
-import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { beforeAll, describe, expect, test } from "vitest";
 import { lockstepAgain, MAIN } from "../cli/program.ts";
 import { isLong, sampled } from "../sample.ts";
+import { makeTemporaryFolder } from "../temporary.ts";
 import { PAGES, ROOT, readDocument } from "./documents.ts";
 
 /** The tests that run commands as the pages have them, or with ports and folders of their own. */
@@ -99,7 +97,7 @@ describe.skipIf(process.platform === "win32")("every command of the pages", () =
   let env: NodeJS.ProcessEnv;
 
   beforeAll(() => {
-    folder = mkdtempSync(join(tmpdir(), "lockstep-commands-"));
+    folder = makeTemporaryFolder();
     const npx = join(folder, "npx");
     writeFileSync(npx, `#!/bin/sh\nshift\nexec "${process.execPath}" "${MAIN}" "$@"\n`);
     chmodSync(npx, 0o755);
@@ -111,8 +109,6 @@ describe.skipIf(process.platform === "win32")("every command of the pages", () =
     const PATH = `${folder}${delimiter}${process.env.PATH ?? ""}`;
     env = { ...process.env, PATH };
   });
-
-  afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
   sampled(COMMANDS, (command) => !SLOW.test(command))("%s", async (command) => {
     const words = command.split(" ");

@@ -1,13 +1,12 @@
 /** What the pages about traces say of small cases. readme.test.ts compares their printed outputs. */
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { lockstepAgain } from "../cli/program.ts";
+import { makeTemporaryFolder } from "../temporary.ts";
 import { readDocument } from "./documents.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "lockstep-examples-"));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = makeTemporaryFolder();
 
 const readExample = (name: string) => readDocument(`docs/examples/${name}.ndjson`);
 const writeLines = (lines: readonly object[]) =>

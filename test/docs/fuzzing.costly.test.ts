@@ -1,14 +1,13 @@
 /** The pages about the fuzzer show what it prints for docs/examples/raft.mjs. */
-import { mkdtempSync, rmSync, symlinkSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { symlinkSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { lockstepAgain } from "../cli/program.ts";
+import { makeTemporaryFolder } from "../temporary.ts";
 import { consoleBlocks, firstNotPrinted, isAlike, ROOT, readDocument } from "./documents.ts";
 
-const cwd = mkdtempSync(join(tmpdir(), "lockstep-fuzzing-"));
+const cwd = makeTemporaryFolder();
 symlinkSync(join(ROOT, "docs"), join(cwd, "docs"));
-afterAll(() => rmSync(cwd, { recursive: true, force: true }));
 
 /** A report begins its commands with `npx` if npx has started the program. */
 const env = { ...process.env, NO_COLOR: "1", npm_command: "exec", LOCKSTEP_COLUMNS: "100" };

@@ -1,9 +1,9 @@
 /** Keeps trace-check/kernel/one-write.md true. readme.test.ts runs its command. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { lockstepAgain } from "../cli/program.ts";
+import { makeTemporaryFolder } from "../temporary.ts";
 import { ELLIPSIS, ROOT, readDocument } from "./documents.ts";
 import { recordOneWrite } from "./one-write.ts";
 
@@ -14,8 +14,7 @@ const CERTIFICATE = "docs/examples/one-write.certificate";
 /** A link to a file, and then a block of code. */
 const EXCERPT = /^\[`(\S+)`\]\((\S+)\)\n\n```\w+\n([\s\S]*?)\n```$/gm;
 
-const folder = mkdtempSync(join(tmpdir(), "lockstep-one-write-"));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = makeTemporaryFolder();
 
 const run = (...args: string[]) => lockstepAgain(args, { cwd: ROOT });
 

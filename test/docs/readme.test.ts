@@ -1,10 +1,10 @@
-import { existsSync, mkdtempSync, readdirSync, rmSync, symlinkSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { existsSync, readdirSync, symlinkSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { beforeAll, describe, expect, test } from "vitest";
 import { filesUnder } from "../architecture/import-graph.ts";
 import { lockstep, lockstepAgain } from "../cli/program.ts";
 import { sampled } from "../sample.ts";
+import { makeTemporaryFolder } from "../temporary.ts";
 import {
   consoleBlocks,
   ELLIPSIS,
@@ -64,15 +64,10 @@ const FINDS_BUG = /--forget|check \S*(votes-twice|two-leaders|old-disk)|Commit=d
 const ASKS = /check \S*(own-names|begins-late)/;
 
 /** A folder of its own, since a failure leaves files; it sees the spec as a clone does. */
-let folder: string;
+const folder = makeTemporaryFolder();
 
 beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), "lockstep-readme-"));
   for (const name of ["spec", "docs"]) symlinkSync(join(ROOT, name), join(folder, name));
-});
-
-afterAll(() => {
-  rmSync(folder, { recursive: true, force: true });
 });
 
 function partOf(command: string, lines: readonly string[]): readonly string[] {

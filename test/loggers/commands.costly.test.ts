@@ -1,12 +1,11 @@
 import { spawnSync } from "node:child_process";
-import { cpSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { cpSync, readdirSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { afterAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { lockstepAgain } from "../cli/program.ts";
+import { makeTemporaryFolder } from "../temporary.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "lockstep-commands-"));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = makeTemporaryFolder();
 
 /** The exit codes that a trace may get, by the first word of its name. */
 const EXIT_CODES: Readonly<Record<string, readonly number[]>> = {

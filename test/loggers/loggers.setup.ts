@@ -5,21 +5,18 @@ import {
   cpSync,
   existsSync,
   mkdirSync,
-  mkdtempSync,
   readdirSync,
   readFileSync,
-  rmSync,
   writeFileSync,
 } from "node:fs";
-import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { afterAll, expect } from "vitest";
+import { expect } from "vitest";
 import { lockstepAgain } from "../cli/program.ts";
+import { makeTemporaryFolder } from "../temporary.ts";
 
 export const HERE = import.meta.dirname;
 export const LOGGERS = resolve(HERE, "../../loggers");
-export const folder = mkdtempSync(join(tmpdir(), "lockstep-loggers-"));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+export const folder = makeTemporaryFolder();
 
 export function has(program: string, argument: string): boolean {
   return spawnSync(program, [argument]).status === 0;

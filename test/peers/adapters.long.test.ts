@@ -1,8 +1,7 @@
 /** Other people's Rafts in the simulator. real-bugs/bugs.test.ts stands for these in `npm test`. */
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdtempSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { parseSchedule } from "../../src/fuzz/moves/schedule-file.ts";
 import { counterexampleOf } from "../../src/fuzz/targets/adapter/counterexample/counterexample.ts";
 import { counterexampleText } from "../../src/fuzz/targets/adapter/counterexample/counterexample-text.ts";
@@ -19,6 +18,7 @@ import { OpenQuestion } from "../../src/fuzz/targets/adapter/world/checks/checke
 import type { Subject } from "../../src/fuzz/targets/adapter/world/world.ts";
 import { chooseCount, isSoak, SEED_OFFSET } from "../sample.ts";
 import { StoredSeeds } from "../stored-seeds.ts";
+import { makeTemporaryFolder } from "../temporary.ts";
 import {
   buildDriver,
   buildPatchedDriver,
@@ -49,9 +49,8 @@ const SEEDS = new StoredSeeds(join(import.meta.dirname, "adapters.seeds.json"), 
   ...OF_RAFT_RS.map(({ name }) => `raft-rs: ${name}`),
 ]);
 
-const home = mkdtempSync(join(tmpdir(), "lockstep-adapters-"));
+const home = makeTemporaryFolder();
 const newFolder = () => mkdtempSync(join(home, "part-"));
-afterAll(() => rmSync(home, { recursive: true, force: true }));
 
 function buildOnce(build: (folder: string) => Promise<string>): () => Promise<string> {
   let program: Promise<string> | undefined;

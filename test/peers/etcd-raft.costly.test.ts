@@ -1,7 +1,6 @@
-import { mkdir, mkdtemp, readFile, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { mkdir, readFile } from "node:fs/promises";
 import { join, sep } from "node:path";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { beforeAll, describe, expect, test } from "vitest";
 import { RAFT_ACTIONS, type TraceAction } from "../../src/trace/format.ts";
 import {
   type CheckResult,
@@ -13,6 +12,7 @@ import {
   readWords,
 } from "../../trace-check/index.ts";
 import { chooseCount, isLong, SEED_OFFSET } from "../sample.ts";
+import { makeTemporaryFolder } from "../temporary.ts";
 import { TLC_MILLISECONDS, tlcForTests } from "../trace-check/tlc.ts";
 import {
   buildDriver,
@@ -121,13 +121,12 @@ describe.skipIf(leftOut !== null)("etcd's raft", { timeout: MILLISECONDS }, () =
   let program = "";
 
   beforeAll(async () => {
-    folder = await mkdtemp(join(tmpdir(), "lockstep-etcd-"));
+    folder = makeTemporaryFolder();
     const home = join(folder, "patched");
     await mkdir(home);
     patched = await buildPatchedDriver(home, PLANTS, ETCD);
     program = isLong ? await buildDriver(folder, ETCD) : patched;
   }, MILLISECONDS);
-  afterAll(() => rm(folder, { recursive: true, force: true }));
 
   const check = async (...folders: readonly string[]): Promise<CheckResult> => {
     const compiled = createCompiledEngine();

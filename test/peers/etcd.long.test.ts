@@ -1,14 +1,14 @@
 /** The recorder on a real etcd of five members. Each recording begins while clients write. */
 
 import { spawn } from "node:child_process";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, readFileSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { text as readText } from "node:stream/consumers";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { MAIN } from "../cli/program.ts";
 import { readDocument } from "../docs/documents.ts";
 import { listSeeds } from "../sample.ts";
+import { makeTemporaryFolder } from "../temporary.ts";
 import { checkTraces } from "../trace-check/assuming.ts";
 import { randomFrom } from "../trace-check/damage/correct-runs.ts";
 import { describeVerdict } from "../trace-check/late/cuts.ts";
@@ -29,7 +29,7 @@ describe.runIf(BUILT || (await whyNoDriver(ETCD_SERVER)) === null)("a running et
   let cluster: EtcdCluster;
 
   beforeAll(async () => {
-    folder = mkdtempSync(join(tmpdir(), "lockstep-etcd-"));
+    folder = makeTemporaryFolder();
     program = BUILT ?? (await buildDriver(folder, ETCD_SERVER));
     cluster = new EtcdCluster(program, folder);
     await cluster.begin(5);
@@ -37,7 +37,6 @@ describe.runIf(BUILT || (await whyNoDriver(ETCD_SERVER)) === null)("a running et
 
   afterAll(async () => {
     await cluster?.end();
-    rmSync(folder, { recursive: true, maxRetries: 5 });
   });
 
   async function record(name: string, faults: () => Promise<void>) {

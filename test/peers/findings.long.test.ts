@@ -1,12 +1,12 @@
 /** The long cases of findings.test.ts. */
 
 import { execFile } from "node:child_process";
-import { mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdtempSync, readdirSync, readFileSync, symlinkSync } from "node:fs";
 import { delimiter, join } from "node:path";
-import { afterAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { lockstep } from "../cli/program.ts";
 import { ROOT, readDocument } from "../docs/documents.ts";
+import { makeTemporaryFolder } from "../temporary.ts";
 import { checkTraces } from "../trace-check/assuming.ts";
 import { buildDriver, drive, hashicorpWithLoggers } from "./go-driver.ts";
 
@@ -30,8 +30,7 @@ const REPLAYS = [...PAGE.matchAll(/`npx lockstep ([^`]+)`/g)].map(([, command = 
   [...command.matchAll(/"([^"]*)"|\S+/g)].map(([word, quoted]) => quoted ?? word),
 );
 
-const home = mkdtempSync(join(tmpdir(), "lockstep-findings-"));
-afterAll(() => rmSync(home, { recursive: true, force: true }));
+const home = makeTemporaryFolder();
 
 function run(cwd: string, program: string, ...args: string[]) {
   return new Promise<{ failed: boolean; output: string }>((resolve) =>

@@ -1,7 +1,6 @@
-import { existsSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { anchorOf } from "../../src/teach/explorer/page/book/markdown.ts";
 import { ROOT, readDocument } from "../docs/documents.ts";
 
@@ -21,9 +20,6 @@ const LIBRARIES = [
 const REPLAYS = [...PAGE.matchAll(/`npx lockstep ([^`]+)`/g)].map(([, command = ""]) =>
   [...command.matchAll(/"([^"]*)"|\S+/g)].map(([word, quoted]) => quoted ?? word),
 );
-
-const home = mkdtempSync(join(tmpdir(), "lockstep-findings-"));
-afterAll(() => rmSync(home, { recursive: true, force: true }));
 
 function reportsOf(library: string): string[] {
   return readdirSync(join(FINDINGS, library)).filter((name) => name.endsWith(".md"));

@@ -1,11 +1,11 @@
 /** Jobs of CI on hashicorp/raft 1.8.0, with real threads and the real clock. See hashicorp-raft/README.md. */
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { beforeAll, describe, expect, test } from "vitest";
 import { checkTraces } from "../../trace-check/index.ts";
 import { listSeeds } from "../sample.ts";
+import { makeTemporaryFolder } from "../temporary.ts";
 import { buildDriver, buildPatchedDriver, drive, hashicorpWithLoggers } from "./go-driver.ts";
 import { HASHICORP_WIRE_CORRECTIONS } from "./plants.ts";
 import { HASHICORP_WIRE_PLANTS } from "./wire-plants.ts";
@@ -22,9 +22,8 @@ const OF_CHANGES = [0, 2, 4, 6, 8]
   .join("\n");
 const TRUNCATION = "lets a late request cut its log";
 
-const home = mkdtempSync(join(tmpdir(), "lockstep-hashicorp-suite-"));
+const home = makeTemporaryFolder();
 const newFolder = () => mkdtempSync(join(home, "part-"));
-afterAll(() => rmSync(home, { recursive: true, force: true }));
 
 let unchanged: string;
 let corrected: string;

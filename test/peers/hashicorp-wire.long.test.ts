@@ -1,10 +1,10 @@
 /** The messages of hashicorp/raft, whose goroutines run freely. See hashicorp-raft/README.md. */
 
 import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { chooseCount, SEED_OFFSET, thin } from "../sample.ts";
+import { makeTemporaryFolder } from "../temporary.ts";
 import { checkTraces } from "../trace-check/assuming.ts";
 import { buildPatchedDriver, drive, hashicorpWithLoggers } from "./go-driver.ts";
 import { HASHICORP_WIRE_CORRECTIONS } from "./plants.ts";
@@ -12,9 +12,8 @@ import { HASHICORP_WIRE_PLANTS } from "./wire-plants.ts";
 
 const RUNS = chooseCount({ long: 20, soak: 200 });
 
-const home = mkdtempSync(join(tmpdir(), "lockstep-hashicorp-wire-"));
+const home = makeTemporaryFolder();
 const newFolder = () => mkdtempSync(join(home, "part-"));
-afterAll(() => rmSync(home, { recursive: true, force: true }));
 
 let program: Promise<string> | undefined;
 

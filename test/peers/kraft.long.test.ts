@@ -1,13 +1,12 @@
 /** The manual's recipe for Rafts that pull, on kafka-raft from Maven Central. It needs Java 25. */
 
 import { execFile, spawnSync } from "node:child_process";
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { promisify } from "node:util";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { beforeAll, describe, expect, test } from "vitest";
 import type { CheckReport } from "../../src/check.ts";
 import { listSeeds } from "../sample.ts";
+import { makeTemporaryFolder } from "../temporary.ts";
 import { checkTraces } from "../trace-check/assuming.ts";
 import { describeVerdict } from "../trace-check/late/cuts.ts";
 import { runJava } from "./ratis-driver.ts";
@@ -23,7 +22,7 @@ describe.runIf(spawnSync("mvn", ["--version"]).status === 0)("Kafka's Raft", () 
   let folder: string;
 
   beforeAll(async () => {
-    folder = mkdtempSync(join(tmpdir(), "lockstep-kraft-"));
+    folder = makeTemporaryFolder();
     const options = { cwd: folder, env: { MAVEN_OPTS: QUICK_START, ...process.env } };
     const run = (program: string, ...args: string[]) => promisify(execFile)(program, args, options);
     const copy = ["dependency:copy-dependencies", `-DoutputDirectory=${join(folder, "lib")}`];
@@ -40,8 +39,6 @@ describe.runIf(spawnSync("mvn", ["--version"]).status === 0)("Kafka's Raft", () 
       ...sources,
     );
   });
-
-  afterAll(() => rmSync(folder, { recursive: true }));
 
   async function check(disk: "flushes" | "skips-flushes", seeds: readonly number[]) {
     const early = await runJava(

@@ -1,8 +1,6 @@
 /** Each rule of RaftPreVote.tla, broken in a copy of etcd's raft. fuzz/adapter/pre-votes.test.ts stands for this. */
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
+import { makeTemporaryFolder } from "../temporary.ts";
 import { buildPatchedDriver, ETCD_ADAPTER } from "./go-driver.ts";
 import { ETCD_PRE_VOTE_PLANTS } from "./pre-vote-plants.ts";
 import { searchTogether } from "./real-bugs/together.ts";
@@ -11,8 +9,7 @@ const RUNS = 2000;
 /** spec/extensions/PRE-VOTES.md says why. */
 const MISSED = ["IsAnswered", "MayGoOnLeading", "PreVotesAfterYes"];
 
-const home = mkdtempSync(join(tmpdir(), "lockstep-pre-votes-"));
-afterAll(() => rmSync(home, { recursive: true, force: true }));
+const home = makeTemporaryFolder();
 
 test("a search finds the broken rules of pre-votes", { timeout: 3_600_000 }, async () => {
   const program = await buildPatchedDriver(home, ETCD_PRE_VOTE_PLANTS, ETCD_ADAPTER);

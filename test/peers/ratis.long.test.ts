@@ -1,20 +1,19 @@
 /** Fresh runs of Apache Ratis. They need Maven. */
 
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, readdirSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdtempSync, readdirSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { chooseCount, SEED_OFFSET } from "../sample.ts";
+import { makeTemporaryFolder } from "../temporary.ts";
 import { checkTraces } from "../trace-check/assuming.ts";
 import { RATIS_CORRECTIONS } from "./ratis-corrections.ts";
 import { buildRatis, countEvents, driveRatis, runJava } from "./ratis-driver.ts";
 
 const RUNS = chooseCount({ long: 8, soak: 200 });
 
-const home = mkdtempSync(join(tmpdir(), "lockstep-ratis-"));
+const home = makeTemporaryFolder();
 const newFolder = () => mkdtempSync(join(home, "part-"));
-afterAll(() => rmSync(home, { recursive: true, force: true }));
 
 const lacksMaven = spawnSync("mvn", ["-version"]).status !== 0;
 

@@ -1,11 +1,11 @@
 /** Fresh runs of other people's Rafts under faults. */
 
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdtempSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import type { CheckTracesOptions } from "../../trace-check/index.ts";
 import { chooseCount, SEED_OFFSET } from "../sample.ts";
+import { makeTemporaryFolder } from "../temporary.ts";
 import { checkTraces } from "../trace-check/assuming.ts";
 import { linesOf } from "../trace-check/handlers/lines.ts";
 import {
@@ -24,9 +24,8 @@ const LONG = { timeout: 3_600_000 };
 const FROM_ETCD = { from: "etcd-raft" } as const;
 const ALL_PASS = { divergences: [], malformed: [], valid: RUNS, panics: 0 };
 
-const home = mkdtempSync(join(tmpdir(), "lockstep-peers-"));
+const home = makeTemporaryFolder();
 const newFolder = () => mkdtempSync(join(home, "part-"));
-afterAll(() => rmSync(home, { recursive: true, force: true }));
 
 async function checkRuns(program: string, options: CheckTracesOptions = {}, ...flags: string[]) {
   const out = newFolder();

@@ -1,14 +1,13 @@
 /** What a run after an edit leaves out, on a small clone. */
 import { execFileSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
+import { makeTemporaryFolder } from "../temporary.ts";
 import { planChanged } from "./changed-plan.ts";
 import { lintChanged } from "./lint.ts";
 
-const root = mkdtempSync(join(tmpdir(), "lockstep-changed-"));
-afterAll(() => rmSync(root, { recursive: true }));
+const root = makeTemporaryFolder();
 
 function write(files: Readonly<Record<string, string>>): void {
   for (const [file, text] of Object.entries(files)) {

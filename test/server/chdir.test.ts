@@ -1,17 +1,17 @@
 /** The program around a server may change its directory. */
-import { mkdirSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, readdirSync } from "node:fs";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished } from "vitest";
 import { startServer } from "../../src/index.ts";
+import { test } from "../temporary.ts";
 import { Register } from "./cluster.ts";
 
-test("a relative folder and trace stay where they were at the call of startServer", async () => {
+test("a relative folder and trace stay where they were at the call of startServer", async ({
+  folder: root,
+}) => {
   const before = process.cwd();
-  const root = mkdtempSync(join(tmpdir(), "lockstep-chdir-"));
   onTestFinished(() => {
     process.chdir(before);
-    rmSync(root, { recursive: true, force: true });
   });
   mkdirSync(join(root, "elsewhere"));
   process.chdir(root);

@@ -1,6 +1,5 @@
 /** A cluster of servers in this process, on real folders, over a network of function calls. */
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "vitest";
 import type { Message } from "../../src/core/index.ts";
@@ -10,6 +9,7 @@ import type { NodeServerOptions } from "../../src/server/settings/options.ts";
 import { startServer } from "../../src/server/start-server.ts";
 import type { ReplicatedStateMachine } from "../../src/server/state-machine.ts";
 import { lockstepAgain } from "../cli/program.ts";
+import { makeTemporaryFolder } from "../temporary.ts";
 
 /** Remembers its commands, and answers with how many there are. */
 export class Register implements ReplicatedStateMachine {
@@ -34,7 +34,7 @@ export class Register implements ReplicatedStateMachine {
 }
 
 export class LocalCluster {
-  readonly folder = mkdtempSync(join(tmpdir(), "lockstep-node-"));
+  readonly folder = makeTemporaryFolder();
   readonly servers: Readonly<Record<string, string>>;
   readonly running = new Map<string, NodeServer>();
   readonly machines = new Map<string, Register>();

@@ -1,13 +1,12 @@
 /** What killed.test.ts and its long cases share. */
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect } from "vitest";
 import { freePorts } from "../../src/fuzz/cluster/network/ports.ts";
 import { StoreClient } from "../../src/server/client/index.ts";
 import { lockstepAgain } from "../cli/program.ts";
+import { makeTemporaryFolder } from "../temporary.ts";
 
 const PROGRAM = join(import.meta.dirname, "killed-server.mjs");
 const NAMES = ["s1", "s2", "s3"] as const;
@@ -18,7 +17,7 @@ let kills: number;
 let isEnding: boolean;
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "lockstep-killed-"));
+  folder = makeTemporaryFolder();
   running = new Map();
   kills = 0;
   isEnding = false;
@@ -26,7 +25,6 @@ beforeEach(() => {
 
 afterEach(() => {
   for (const child of running.values()) child.kill("SIGKILL");
-  rmSync(folder, { recursive: true, force: true });
 });
 
 /** Starts a server, and again whenever it has killed itself. */

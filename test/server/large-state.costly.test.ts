@@ -1,21 +1,18 @@
 /** A state of many parts, which changes while its snapshot is written, sent and restored. */
 
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { afterEach, expect, test } from "vitest";
 import { MemoryFiles } from "../../src/fuzz/targets/whole-servers/memory-files.ts";
 import { KeyValueMachine, type NodeServer } from "../../src/index.ts";
 import { startServer } from "../../src/server/start-server.ts";
 import { encodeCommand, encodeQuery } from "../../src/server/state-machine/index.ts";
 import { Random } from "../../src/support/random.ts";
+import { makeTemporaryFolder } from "../temporary.ts";
 
 const KEYS = 24;
 const textOf = (key: number, round: number): string => `${round} `.padEnd(10_000 + key, "ä");
 
 let folder = "";
 afterEach(() => {
-  if (folder !== "") rmSync(folder, { recursive: true, force: true });
   folder = "";
 });
 
@@ -48,7 +45,7 @@ function put(server: NodeServer, key: number, round: number) {
 }
 
 test("a crash while the snapshot of a changing state is written loses nothing", async () => {
-  folder = mkdtempSync(join(tmpdir(), "lockstep-large-"));
+  folder = makeTemporaryFolder();
   let files = new MemoryFiles();
   const rounds = new Array<number>(KEYS).fill(0);
   let snapshots = 0;

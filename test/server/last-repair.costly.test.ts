@@ -1,17 +1,16 @@
 /** A stopping server does not give up the only copy of its state. */
-import { mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { beforeEach, expect, test } from "vitest";
 import { startServer } from "../../src/index.ts";
 import { type Files, systemError } from "../../src/server/storage/files.ts";
 import { nodeFiles } from "../../src/server/storage/node-files.ts";
+import { makeTemporaryFolder } from "../temporary.ts";
 
 let folder: string;
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "lockstep-repair-"));
+  folder = makeTemporaryFolder();
 });
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 async function startCounter(files: Files = nodeFiles, snapshotBytes = 200) {
   let count = 0;

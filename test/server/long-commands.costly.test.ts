@@ -1,7 +1,4 @@
 /** Commands as long as they may be, and longer, from a client over TCP. */
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { ClusterClient, StoreClient } from "../../src/server/client/index.ts";
 import { ServerConnection } from "../../src/server/client/server-connection.ts";
@@ -9,6 +6,7 @@ import type { NodeServer } from "../../src/server/node-server.ts";
 import { startServer } from "../../src/server/start-server.ts";
 import { KeyValueMachine } from "../../src/server/state-machine.ts";
 import { sampled } from "../sample.ts";
+import { makeTemporaryFolder } from "../temporary.ts";
 
 /** A server's default limit for a command: `limits.maxCommandCharacters`. */
 const MAX_CHARACTERS = 1024 * 1024;
@@ -17,7 +15,7 @@ let folder: string;
 let server: NodeServer;
 let warnings: string[];
 beforeEach(async () => {
-  folder = mkdtempSync(join(tmpdir(), "lockstep-long-"));
+  folder = makeTemporaryFolder();
   warnings = [];
   server = await startServer({
     founding: true,
@@ -35,7 +33,6 @@ beforeEach(async () => {
 });
 afterEach(async () => {
   await server.stop();
-  rmSync(folder, { recursive: true, force: true });
 });
 
 sampled(

@@ -1,6 +1,5 @@
 /** What operators need: renewal of certificates, health routes and metrics. */
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, describe, expect, test, vi } from "vitest";
 import { KeyValueMachine, type NodeServer, StoreClient, startServer } from "../../src/index.ts";
@@ -8,6 +7,7 @@ import { ExpiryWatch } from "../../src/server/monitoring/expiry-watch.ts";
 import { metricsText } from "../../src/server/monitoring/metrics.ts";
 import type { NodeServerOptions } from "../../src/server/settings/options.ts";
 import { ROOT } from "../cli/program.ts";
+import { makeTemporaryFolder } from "../temporary.ts";
 import { makeAuthority, makeCertificate } from "./certificates.ts";
 import { LocalCluster, until } from "./cluster.ts";
 
@@ -19,13 +19,12 @@ let cluster: LocalCluster | null = null;
 afterEach(async () => {
   await server?.stop();
   await cluster?.remove();
-  if (folder !== null) rmSync(folder, { recursive: true, force: true });
   [folder, server, cluster] = [null, null, null];
   vi.unstubAllEnvs();
 });
 
 async function start(options: Partial<NodeServerOptions> = {}): Promise<NodeServer> {
-  folder = mkdtempSync(join(tmpdir(), "lockstep-operations-"));
+  folder = makeTemporaryFolder();
   server = await startServer({
     founding: true,
     id: "s1",

@@ -1,7 +1,4 @@
 /** The context of commands, and clients of custom state machines. */
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import {
   type AnyStateMachine,
@@ -13,16 +10,16 @@ import {
   SessionMachine,
   startServer,
 } from "../../src/index.ts";
+import { makeTemporaryFolder } from "../temporary.ts";
 import { LocalCluster, Register } from "./cluster.ts";
 
 let folder: string;
 const open: { close(): unknown }[] = [];
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "lockstep-own-"));
+  folder = makeTemporaryFolder();
 });
 afterEach(async () => {
   for (const each of open.splice(0).reverse()) await each.close();
-  rmSync(folder, { recursive: true, force: true });
 });
 
 async function start(

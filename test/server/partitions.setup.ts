@@ -1,15 +1,15 @@
 /** What partitions.costly.test.ts and its long cases share. */
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, expect } from "vitest";
 import { type Condition, Network } from "../../src/fuzz/cluster/network/network.ts";
 import { freePorts } from "../../src/fuzz/cluster/network/ports.ts";
 import { KeyValueMachine, type NodeServer, StoreClient, startServer } from "../../src/index.ts";
+import { makeTemporaryFolder } from "../temporary.ts";
 import { until } from "./cluster.ts";
 
 export class PartedCluster {
-  readonly folder = mkdtempSync(join(tmpdir(), "lockstep-partitions-"));
+  readonly folder = makeTemporaryFolder();
   readonly servers: Record<string, string> = {};
   readonly running: NodeServer[] = [];
   readonly client: StoreClient;

@@ -1,20 +1,18 @@
 /** A check of the files needs no right to write them. The checks run without the rights of root. */
 import { spawnSync } from "node:child_process";
-import { chownSync, mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { chownSync } from "node:fs";
 import { afterEach, beforeEach, expect, test } from "vitest";
+import { makeTemporaryFolder } from "../temporary.ts";
 
 const NOBODY = 65534;
 
 let folder: string;
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "lockstep-read-only-"));
+  folder = makeTemporaryFolder();
   if (process.getuid?.() === 0) chownSync(folder, NOBODY, NOBODY);
 });
 afterEach(() => {
   spawnSync("chmod", ["-R", "u+w", folder]);
-  rmSync(folder, { recursive: true, force: true });
 });
 
 /** Runs code beside a `server` that has a snapshot. Returns what the code prints. */

@@ -1,11 +1,9 @@
 /** The answers of a SessionMachine have a limit, and a command still runs once. */
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished } from "vitest";
 import { SessionClient, SessionMachine, startServer } from "../../src/index.ts";
 import { encodeSessionCommand, type SessionCommand } from "../../src/server/session-commands.ts";
 import { MAX_ANSWERED_CHARACTERS } from "../../src/server/state-machine/answered-keys.ts";
+import { test } from "../temporary.ts";
 import { collectGarbage } from "./collect-garbage.ts";
 
 const LONG = "a".repeat(MAX_ANSWERED_CHARACTERS / 2);
@@ -86,10 +84,9 @@ test("an answer that is a part of its command does not keep that command in memo
   expect([...(machine.snapshot() as Iterable<string>)].join("")).toContain(`k${count - 1}`);
 });
 
-test("a client learns that a command without an answer was executed", async () => {
+test("a client learns that a command without an answer was executed", async ({ folder }) => {
   const { machine, send } = replica();
   for (const n of [1, 2, 3]) await send(keyed(n, "long"));
-  const folder = mkdtempSync(join(tmpdir(), "lockstep-answers-"));
   const server = await startServer({
     founding: true,
     id: "s1",
@@ -103,7 +100,6 @@ test("a client learns that a command without an answer was executed", async () =
   onTestFinished(async () => {
     client.close();
     await server.stop();
-    rmSync(folder, { recursive: true, force: true });
   });
   const repeated = client.propose("long", { key: "k1" });
   await expect(repeated).rejects.toMatchObject({ code: "unknown", mayHaveBeenExecuted: true });

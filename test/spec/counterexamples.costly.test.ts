@@ -8,16 +8,16 @@
  * LOCKSTEP_MEASURE=1 writes the counts of all small models into the manifest and spec/MODELS.md,
  * and `vitest -u` the counterexamples, in place of comparing.
  */
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { afterAll, beforeAll, describe, test } from "vitest";
+import { afterAll, describe, test } from "vitest";
 import type { ModelChecker } from "../../src/tla/model-check/check-model.ts";
 import { folderOf, type Model, readManifest } from "../../src/tla/model-check/manifest.ts";
 import { runTlc } from "../../src/tla/model-check/run-tlc.ts";
 import type { PrintedState } from "../../src/tla/model-check/tlc-report.ts";
 import { type ModelVerdict, verdictOnModel } from "../../src/tla/model-check/verdict.ts";
 import { TlcPool } from "../../src/tla/setup/tlc-pool.ts";
+import { makeTemporaryFolder } from "../temporary.ts";
 import { atMost, findChecker, TLC_MILLISECONDS } from "./checker.ts";
 import { counterexampleText } from "./counterexample-text.ts";
 import { counterexampleTrace } from "./counterexample-trace.ts";
@@ -37,7 +37,7 @@ const oneACore = atMost(2);
 const measured: Measurement[] = [];
 // A start of Java takes longer than most of these searches.
 const pool = typeof checker === "string" ? undefined : new TlcPool(checker);
-let scratch = "";
+const scratch = makeTemporaryFolder();
 
 describe
   .skipIf(typeof checker === "string")
@@ -83,13 +83,8 @@ describe.skipIf(typeof checker === "string").concurrent("with the rule in place 
   }
 });
 
-beforeAll(() => {
-  scratch = mkdtempSync(join(tmpdir(), "lockstep-models-"));
-});
-
 afterAll(async () => {
   await pool?.close();
-  rmSync(scratch, { recursive: true, force: true });
   if (isMeasuring) writeMeasurements(measured);
 });
 

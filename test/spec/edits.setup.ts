@@ -1,12 +1,12 @@
 /** What edits.costly.test.ts and its long cases share. */
-import { cpSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { cpSync, readFileSync, realpathSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, afterEach, expect } from "vitest";
+import { afterEach, expect } from "vitest";
 import { packageFolder } from "../../src/support/environment.ts";
 import { specFile, specFolders } from "../../src/tla/setup/spec-folders.ts";
+import { makeTemporaryFolder } from "../temporary.ts";
 
-export const scratch = realpathSync(mkdtempSync(join(tmpdir(), "lockstep-edits-")));
+export const scratch = realpathSync(makeTemporaryFolder());
 export const home = join(scratch, "spec");
 cpSync(join(packageFolder(), "spec"), home, { recursive: true });
 export const folders = specFolders(home);
@@ -15,7 +15,6 @@ afterEach(() => {
   for (const [file, text] of originals) writeFileSync(file, text);
   originals.clear();
 });
-afterAll(() => rmSync(scratch, { recursive: true }));
 
 export const read = (name: string) => readFileSync(specFile(name, folders), "utf8");
 

@@ -1,25 +1,17 @@
 /** What the manual says to do with a model of one's own, followed word for word, outside of the package. */
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdtempSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { MAIN } from "../cli/program.ts";
 import { ROOT, readDocument } from "../docs/documents.ts";
+import { makeTemporaryFolder } from "../temporary.ts";
 import { runHere } from "../tla/model-check/run-here.ts";
 
 const readme = readDocument("spec/README.md");
 const section = readme.slice(readme.indexOf("## Forgetting a rule yourself"));
 
-let folder: string;
-
-beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), "lockstep-own-rule-"));
-});
-
-afterAll(() => {
-  rmSync(folder, { recursive: true, force: true });
-});
+const folder = makeTemporaryFolder();
 
 /** The code blocks of the section, without their indent. */
 function blocks(): readonly string[] {

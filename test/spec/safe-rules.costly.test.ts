@@ -2,14 +2,14 @@
  * Without a rule of SafeRaft, TLC follows a script of MCSafeHarm to a violation. With the rule in
  * place, it finds none. LOCKSTEP_MEASURE=1 writes the counts into the manifest.
  */
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { folderOf, type Model, readManifest } from "../../src/tla/model-check/manifest.ts";
 import { runTlc } from "../../src/tla/model-check/run-tlc.ts";
 import { verdictOnModel } from "../../src/tla/model-check/verdict.ts";
 import { TlcPool } from "../../src/tla/setup/tlc-pool.ts";
+import { makeTemporaryFolder } from "../temporary.ts";
 import { findChecker, TLC_MILLISECONDS } from "./checker.ts";
 import { isMeasuring, type Measurement, writeMeasurements } from "./measurements.ts";
 import { forgottenIn, rememberedConfig } from "./rule-names.ts";
@@ -17,7 +17,7 @@ import { forgottenIn, rememberedConfig } from "./rule-names.ts";
 const checker = await findChecker();
 const models = readManifest().filter(({ module }) => module === "MCSafeHarm");
 const pool = typeof checker === "string" ? undefined : new TlcPool(checker);
-const scratch = mkdtempSync(join(tmpdir(), "lockstep-models-"));
+const scratch = makeTemporaryFolder();
 const measured: Measurement[] = [];
 
 async function verdictOn(model: Model) {
@@ -43,6 +43,5 @@ describe.skipIf(typeof checker === "string")("SafeRaft", () => {
 
 afterAll(async () => {
   await pool?.close();
-  rmSync(scratch, { recursive: true, force: true });
   if (isMeasuring) writeMeasurements(measured);
 });

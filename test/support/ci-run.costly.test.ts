@@ -1,18 +1,14 @@
-import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { cpSync, mkdirSync, writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
-import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { beforeEach, describe, expect, test } from "vitest";
 import { ROOT, runProgram } from "../cli/program.ts";
+import { makeTemporaryFolder } from "../temporary.ts";
 
 let folder: string;
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "lockstep-ci-"));
+  folder = makeTemporaryFolder();
   cpSync(join(ROOT, ".ci"), join(folder, ".ci"), { recursive: true });
-});
-
-afterEach(() => {
-  rmSync(folder, { recursive: true, force: true });
 });
 
 /** How npm ends, and the states of the tests that it reports. */

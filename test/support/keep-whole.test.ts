@@ -1,7 +1,6 @@
-import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { copyFileSync, mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { badInput, messageOf, textOfError } from "../../src/cli/command.ts";
 import { COMMANDS } from "../../src/cli/commands.ts";
 import { dispatch } from "../../src/cli/dispatch.ts";
@@ -9,6 +8,7 @@ import { quoted } from "../../src/cli/quoted.ts";
 import { createMarker, keepWhole, withoutMarks } from "../../src/support/keep-whole.ts";
 import { layOut } from "../../src/support/layout.ts";
 import { assertCertified, checkTraces } from "../../trace-check/run/library.ts";
+import { makeTemporaryFolder } from "../temporary.ts";
 
 const COMMAND = "npx lockstep model Smoke --workers 2 --checkpoints saved";
 
@@ -44,8 +44,7 @@ test("a word for the shell has no mark, because it may be run", () => {
 describe("no mark leaves a check", () => {
   /** As it is, as JSON escapes it, and as UTF-8 replaces it. */
   const MARK = /\udbff|\\udbff|\ufffd/u;
-  const scratch = mkdtempSync(join(tmpdir(), "lockstep-marks-"));
-  afterAll(() => rmSync(scratch, { recursive: true }));
+  const scratch = makeTemporaryFolder();
   const folder = join(scratch, "my traces");
   const NAME = "a server votes twice in one term.ndjson";
   mkdirSync(folder);

@@ -1,18 +1,16 @@
 /** A copy of the built clone, which a test may edit. */
 import {
   cpSync,
-  mkdtempSync,
   readdirSync,
   readFileSync,
   realpathSync,
-  rmSync,
   symlinkSync,
   writeFileSync,
 } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, beforeAll, expect, onTestFinished } from "vitest";
+import { beforeAll, expect, onTestFinished } from "vitest";
 import { ROOT, runProgram } from "../cli/program.ts";
+import { makeTemporaryFolder } from "../temporary.ts";
 
 const FOLDERS = [
   "bin",
@@ -29,16 +27,14 @@ const FOLDERS = [
 
 /** Copies the clone before the tests of a file, and removes the copy after them. */
 export function useCopiedClone() {
-  let folder = "";
+  const folder = realpathSync(makeTemporaryFolder("lockstep clone-"));
   beforeAll(() => {
-    folder = realpathSync(mkdtempSync(join(tmpdir(), "lockstep clone-")));
     const files = readdirSync(ROOT).filter((name) => /\.(json|md)$|^LICENSE$/.test(name));
     for (const name of [...FOLDERS, ...files]) {
       cpSync(join(ROOT, name), join(folder, name), { recursive: true });
     }
     symlinkSync(join(ROOT, "node_modules"), join(folder, "node_modules"), "junction");
   });
-  afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
   const locate = (path: string) => join(folder, path);
   const run = (env: object, ...args: string[]) =>

@@ -1,20 +1,16 @@
-import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { checkCommand } from "../../src/cli/check/check.ts";
 import { CommandError, type CommandIo } from "../../src/cli/command.ts";
 import { traceText } from "../../src/trace/writer.ts";
 import type { TraceToCheck } from "../../trace-check/index.ts";
 import { runWithStreams } from "../support/run-with-streams.ts";
+import { makeTemporaryFolder } from "../temporary.ts";
 import { record } from "./record.ts";
 import { TLC_MILLISECONDS } from "./tlc.ts";
 
-let folder = "";
-beforeAll(async () => {
-  folder = await mkdtemp(join(tmpdir(), "lockstep-command-"));
-});
-afterAll(() => rm(folder, { recursive: true, force: true }));
+const folder = makeTemporaryFolder();
 
 interface Outcome {
   readonly exitCode: number;

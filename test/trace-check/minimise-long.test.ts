@@ -1,14 +1,13 @@
 /** `check --minimise` on a trace in which every earlier entry seems to be needed. */
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { Effort, removeKinds, removeRuns } from "../../trace-check/report/explain/shrink.ts";
+import { makeTemporaryFolder } from "../temporary.ts";
 import { acknowledge, append, committed, HEADER } from "./handlers/lines.ts";
 import { check } from "./reports/run-check.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "lockstep-minimise-"));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = makeTemporaryFolder();
 
 const LAST = 110;
 

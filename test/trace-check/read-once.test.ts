@@ -1,8 +1,7 @@
 /** A clean pass parses each line once. The tests count, so a busy machine does not matter. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { describe, expect, test, vi } from "vitest";
 import { chooseWorkers } from "../../src/cli/check/engine.ts";
 import { TraceFormatError } from "../../src/trace/error.ts";
 import { checkTraces } from "../../trace-check/index.ts";
@@ -16,6 +15,7 @@ import { invalid } from "../../trace-check/read/files/traces.ts";
 import { runSync } from "../../trace-check/read/files/work.ts";
 import { mapSections } from "../../trace-check/read/mapping/canonical.ts";
 import { ROOT } from "../cli/program.ts";
+import { makeTemporaryFolder } from "../temporary.ts";
 import type { Line } from "./damage/correct-runs.ts";
 import { EMPTY, Script } from "./wire/script.ts";
 
@@ -28,8 +28,7 @@ function writeHeartbeats(count: number, change = (line: Line) => line): string[]
 
 /** How often the check of a folder parses each line after the header. */
 async function countParses(lines: readonly string[], others: Record<string, string> = {}) {
-  const folder = mkdtempSync(join(tmpdir(), "lockstep-read-once-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = makeTemporaryFolder();
   const files = { "seed-1.ndjson": `${lines.join("\n")}\n`, ...others };
   for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
 

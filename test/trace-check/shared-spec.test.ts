@@ -1,13 +1,13 @@
 /** Traces of one cluster share the compiled spec. Each must get the verdict that it gets alone. */
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { expect, test } from "vitest";
+import { expect } from "vitest";
 import type { State } from "../../src/tla/engine/spec.ts";
 import type { TraceEvent } from "../../src/trace/format.ts";
 import { traceText } from "../../src/trace/writer.ts";
 import { Events, Names, TraceWalk } from "../../trace-check/browser.ts";
 import { checkSteps, sectionsOf, type TraceToCheck } from "../../trace-check/index.ts";
+import { test } from "../temporary.ts";
 import { mutate } from "../tla/engine/mutations.ts";
 import { record } from "./record.ts";
 
@@ -82,21 +82,16 @@ test("traces that are checked alternately, one event each, get the same results 
   expect(isWhole.filter((whole) => !whole).length).toBeGreaterThan(2);
 });
 
-test("files that are checked together get the same results as alone", async () => {
-  const folder = await mkdtemp(join(tmpdir(), "lockstep-turns-"));
-  try {
-    const files = traces.map((_, each) => join(folder, `${each}.ndjson`));
-    for (const [each, { header, events }] of traces.entries()) {
-      await writeFile(files[each] ?? "", traceText(header, events));
-    }
-    const checkFile = async (file: string) =>
-      await checkSteps(await sectionsOf({ file }), null).catch(String);
-    const alone = [];
-    for (const file of files) alone.push(await checkFile(file));
-    const atOnce = await Promise.all(files.map((file) => checkFile(file)));
-    expect(atOnce).toEqual(alone);
-    expect(alone.slice(0, 3)).toMatchObject(Array(3).fill({ events: expect.any(Number) }));
-  } finally {
-    await rm(folder, { recursive: true, force: true });
+test("files that are checked together get the same results as alone", async ({ folder }) => {
+  const files = traces.map((_, each) => join(folder, `${each}.ndjson`));
+  for (const [each, { header, events }] of traces.entries()) {
+    await writeFile(files[each] ?? "", traceText(header, events));
   }
+  const checkFile = async (file: string) =>
+    await checkSteps(await sectionsOf({ file }), null).catch(String);
+  const alone = [];
+  for (const file of files) alone.push(await checkFile(file));
+  const atOnce = await Promise.all(files.map((file) => checkFile(file)));
+  expect(atOnce).toEqual(alone);
+  expect(alone.slice(0, 3)).toMatchObject(Array(3).fill({ events: expect.any(Number) }));
 });

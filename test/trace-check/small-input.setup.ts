@@ -1,13 +1,12 @@
 /** What small-input.costly.test.ts and its long cases share. */
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, expect } from "vitest";
+import { expect } from "vitest";
 import { MAIN, runProgram } from "../cli/program.ts";
+import { makeTemporaryFolder } from "../temporary.ts";
 import { HEADER } from "./handlers/lines.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "lockstep-small-"));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = makeTemporaryFolder();
 
 export async function checkWithHeap(
   mebibytes: number,

@@ -1,7 +1,6 @@
-import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import type { TraceEvent } from "../../src/trace/format.ts";
 import type { Trace } from "../../src/trace/reader.ts";
 import { traceText } from "../../src/trace/writer.ts";
@@ -17,16 +16,12 @@ import {
 } from "../../trace-check/index.ts";
 import type { Section } from "../../trace-check/read/files/sections.ts";
 import { isLong } from "../sample.ts";
+import { makeTemporaryFolder } from "../temporary.ts";
 import { mutate } from "../tla/engine/mutations.ts";
 import { merge } from "./merge-in-memory.ts";
 import { record } from "./record.ts";
 
-let folder = "";
-
-beforeAll(async () => {
-  folder = await mkdtemp(join(tmpdir(), "lockstep-execution-"));
-});
-afterAll(() => rm(folder, { recursive: true, force: true }));
+const folder = makeTemporaryFolder();
 
 /** The trace as each server would have written its own. */
 function filesOf(trace: TraceToCheck, execution = "e1"): readonly Trace[] {

@@ -1,8 +1,7 @@
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { beforeAll, expect, test } from "vitest";
 import { traceText } from "../../src/trace/writer.ts";
 import {
   checkPaths,
@@ -14,13 +13,13 @@ import {
   sectionsOf,
 } from "../../trace-check/index.ts";
 import { isLong } from "../sample.ts";
+import { makeTemporaryFolder } from "../temporary.ts";
 import { mutate } from "../tla/engine/mutations.ts";
 import { record } from "./record.ts";
 
-let folder: string;
+const folder = makeTemporaryFolder();
 
 beforeAll(async () => {
-  folder = await mkdtemp(join(tmpdir(), "lockstep-streaming-"));
   const bases = [
     record({ seed: 21, events: 400, timeouts: 60, crashes: 15 }),
     record({ seed: 22, events: 400, timeouts: 60, crashes: 10, servers: 5 }),
@@ -35,8 +34,6 @@ beforeAll(async () => {
     }
   }
 });
-
-afterAll(() => rm(folder, { recursive: true, force: true }));
 
 test("a streamed file gets the same verdict as one that is loaded whole", async () => {
   const words = readWords();

@@ -1,12 +1,12 @@
-import { copyFile, mkdtemp, readdir, readFile, rm, truncate, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { copyFile, readdir, readFile, rm, truncate, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { beforeAll, expect, test } from "vitest";
 import { traceText } from "../../src/trace/writer.ts";
 import { checkTask } from "../../trace-check/run/task.ts";
 import { inThreads } from "../../trace-check/run/threads.ts";
 import { lockstepAgain, ROOT } from "../cli/program.ts";
+import { makeTemporaryFolder } from "../temporary.ts";
 import { mutate } from "../tla/engine/mutations.ts";
 import { record } from "./record.ts";
 import { Script } from "./wire/script.ts";
@@ -24,7 +24,7 @@ parentPort.on("message", ({ files: [file] }) => {
   parentPort.postMessage({ file });
 });`;
 
-let folder = "";
+const folder = makeTemporaryFolder();
 const files: string[] = [];
 
 async function add(name: string, text: string): Promise<string> {
@@ -34,7 +34,6 @@ async function add(name: string, text: string): Promise<string> {
 }
 
 beforeAll(async () => {
-  folder = await mkdtemp(join(tmpdir(), "lockstep-threads-"));
   // Threads start only for many bytes.
   await truncate(await add("zeros", ""), 20_000_000);
   const base = record({ seed: 31, events: 300, timeouts: 60, crashes: 15 });
@@ -58,8 +57,6 @@ beforeAll(async () => {
     }
   }
 });
-
-afterAll(() => rm(folder, { recursive: true, force: true }));
 
 const taskOf = (file: string) => ({ files: [file], execution: null, rules: null });
 

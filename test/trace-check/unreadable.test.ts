@@ -1,11 +1,11 @@
 /** Unreadable folders are reported, and the check continues. */
-import { chmodSync, copyFileSync, mkdirSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
+import { chmodSync, copyFileSync, mkdirSync, symlinkSync } from "node:fs";
 import { readdir } from "node:fs/promises";
-import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { listInputs } from "../../src/fuzz/replay/inputs.ts";
 import { isTraceFile, listTraces } from "../../trace-check/index.ts";
+import { makeTemporaryFolder } from "../temporary.ts";
 
 const ELECTION = resolve(import.meta.dirname, "../../spec/examples/election.ndjson");
 const NOBODY = 65_534;
@@ -13,7 +13,7 @@ const NOBODY = 65_534;
 let folder = "";
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "lockstep-unreadable-"));
+  folder = makeTemporaryFolder();
   chmodSync(folder, 0o755);
   mkdirSync(join(folder, "locked"));
   copyFileSync(ELECTION, join(folder, "seen.ndjson"));
@@ -23,7 +23,6 @@ beforeEach(() => {
 
 afterEach(() => {
   chmodSync(join(folder, "locked"), 0o755);
-  rmSync(folder, { recursive: true });
 });
 
 /** Runs as the user nobody if this process is root, because root can read every folder. */

@@ -1,13 +1,13 @@
 import { execFileSync } from "node:child_process";
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { Ajv2020 } from "ajv/dist/2020.js";
-import { describe, expect, test } from "vitest";
+import { describe, expect } from "vitest";
 import { specModules } from "../../src/tla/setup/spec-folders.ts";
 import { ACTIONS, MAX_LINE_BYTES, parseTrace, VARIABLES } from "../../src/trace/index.ts";
 import { EVENT_FIELDS, formsOf, MESSAGES } from "../../src/trace/protocol/index.ts";
+import { test } from "../temporary.ts";
 
 const spec = fileURLToPath(new URL("../../spec/", import.meta.url));
 const document = readFileSync(join(spec, "TRACE.md"), "utf8");
@@ -163,32 +163,27 @@ func check(err error) {
 `;
 
 describe.skipIf(!hasGo())("spec/examples/logger.go (left out where Go is absent)", () => {
-  test("compiles as it stands, and what it writes is a trace", () => {
-    const folder = mkdtempSync(join(tmpdir(), "trace-go-"));
-    try {
-      const logger = readFileSync(join(spec, "examples", "logger.go"), "utf8");
-      execFileSync("mkdir", [join(folder, "trace")]);
-      writeFileSync(join(folder, "go.mod"), "module example\n\ngo 1.27\n");
-      writeFileSync(join(folder, "trace", "trace.go"), logger);
-      writeFileSync(join(folder, "main.go"), GO_MAIN);
-      const env = { ...process.env, GOFLAGS: "-mod=mod", GOPROXY: "off", GOTOOLCHAIN: "local" };
-      execFileSync("go", ["vet", "./..."], { cwd: folder, env });
-      const written = execFileSync("go", ["run", "."], { cwd: folder, env });
-      const { header, events } = parseTrace(written, "go");
-      expect(header).toMatchObject({ server: "a", execution: "e" });
-      expect(events.map(({ seq, action }) => `${seq} ${action}`)).toEqual([
-        "1 Timeout",
-        "2 HandleRequestVoteResponse",
-        "3 BecomeLeader",
-        "4 ClientRequest",
-        "5 SendAppendEntries",
-        "6 Restart",
-      ]);
-      for (const line of written.toString("utf8").trimEnd().split("\n")) {
-        expect(isLineBySchema(JSON.parse(line)), line).toBe(true);
-      }
-    } finally {
-      rmSync(folder, { recursive: true });
+  test("compiles as it stands, and what it writes is a trace", ({ folder }) => {
+    const logger = readFileSync(join(spec, "examples", "logger.go"), "utf8");
+    execFileSync("mkdir", [join(folder, "trace")]);
+    writeFileSync(join(folder, "go.mod"), "module example\n\ngo 1.27\n");
+    writeFileSync(join(folder, "trace", "trace.go"), logger);
+    writeFileSync(join(folder, "main.go"), GO_MAIN);
+    const env = { ...process.env, GOFLAGS: "-mod=mod", GOPROXY: "off", GOTOOLCHAIN: "local" };
+    execFileSync("go", ["vet", "./..."], { cwd: folder, env });
+    const written = execFileSync("go", ["run", "."], { cwd: folder, env });
+    const { header, events } = parseTrace(written, "go");
+    expect(header).toMatchObject({ server: "a", execution: "e" });
+    expect(events.map(({ seq, action }) => `${seq} ${action}`)).toEqual([
+      "1 Timeout",
+      "2 HandleRequestVoteResponse",
+      "3 BecomeLeader",
+      "4 ClientRequest",
+      "5 SendAppendEntries",
+      "6 Restart",
+    ]);
+    for (const line of written.toString("utf8").trimEnd().split("\n")) {
+      expect(isLineBySchema(JSON.parse(line)), line).toBe(true);
     }
   });
 });

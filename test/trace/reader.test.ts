@@ -1,8 +1,8 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import * as fc from "fast-check";
-import { describe, expect, test } from "vitest";
+import { describe, expect } from "vitest";
 import {
   eventLine,
   headerLine,
@@ -16,6 +16,7 @@ import {
   TraceParser,
   traceText,
 } from "../../src/trace/index.ts";
+import { test } from "../temporary.ts";
 import { bytesOf, header, malformed, timeout } from "./malformed.ts";
 import { recordRandomExecution } from "./recorded-cluster.ts";
 
@@ -75,17 +76,14 @@ describe("a trace that was written is read as it was", () => {
     expect(next).toBe(events.length);
   });
 
-  test("from a file, with or without a newline at its end, and with Windows' line ends", async () => {
-    const folder = mkdtempSync(join(tmpdir(), "trace-"));
-    try {
-      const path = join(folder, "trace.ndjson");
-      for (const content of [small, small.trimEnd(), small.replaceAll("\n", "\r\n")]) {
-        writeFileSync(path, content);
-        expect((await readTrace(path)).events).toEqual([timeout]);
-        expect((await readHeader(path)).servers).toEqual(["a", "b", "c"]);
-      }
-    } finally {
-      rmSync(folder, { recursive: true });
+  test("from a file, with or without a newline at its end, and with Windows' line ends", async ({
+    folder,
+  }) => {
+    const path = join(folder, "trace.ndjson");
+    for (const content of [small, small.trimEnd(), small.replaceAll("\n", "\r\n")]) {
+      writeFileSync(path, content);
+      expect((await readTrace(path)).events).toEqual([timeout]);
+      expect((await readHeader(path)).servers).toEqual(["a", "b", "c"]);
     }
   });
 

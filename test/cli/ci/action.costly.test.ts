@@ -11,7 +11,7 @@ import {
 } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import type { Log } from "sarif";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { beforeAll, describe, expect, test } from "vitest";
 import { parse } from "yaml";
 import { readDocument } from "../../docs/documents.ts";
 import { ROOT } from "../program.ts";
@@ -19,7 +19,6 @@ import {
   blockWith,
   checks,
   failingCheck,
-  folder,
   fuzzes,
   inRepository,
   newRun,
@@ -52,7 +51,6 @@ describe.skipIf(process.platform === "win32")("in a repository", () => {
     cpSync(join(ROOT, "docs/examples/votes-twice.ndjson"), inRepository("sub/traces/bad.ndjson"));
     cpSync(join(ROOT, "spec/examples/election.ndjson"), inRepository("traces/good.ndjson"));
   });
-  afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
   test("valid traces pass", async () => {
     const result = await runAction(checks);

@@ -1,12 +1,11 @@
 /** The long cases of action.costly.test.ts. */
-import { cpSync, existsSync, mkdirSync, rmSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync } from "node:fs";
 import { basename, join } from "node:path";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { beforeAll, describe, expect, test } from "vitest";
 import { ROOT } from "../program.ts";
 import {
   blockWith,
   failingCheck,
-  folder,
   inRepository,
   newRun,
   repository,
@@ -23,7 +22,6 @@ describe.skipIf(process.platform === "win32")("in a repository", () => {
     cpSync(join(ROOT, "docs/examples/votes-twice.ndjson"), inRepository("sub/traces/bad.ndjson"));
     cpSync(join(ROOT, "spec/examples/election.ndjson"), inRepository("traces/good.ndjson"));
   });
-  afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
   test("a file outside the working directory is kept, and the summary says where", async () => {
     const step = failingCheck({ options: "--minimise --out ../short" });

@@ -1,9 +1,9 @@
 /** What action.costly.test.ts and its long cases share. */
 import { mkdtempSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parse } from "yaml";
 import { readDocument } from "../../docs/documents.ts";
+import { makeTemporaryFolder } from "../../temporary.ts";
 import { runProgram } from "../program.ts";
 import { type ActionStep, Job } from "./runner.ts";
 
@@ -18,7 +18,7 @@ export function blockWith(text: string): string {
 const { jobs } = parse(blockWith("runs-on"));
 export const checks: ActionStep = jobs.raft.steps.at(-1);
 export const [fuzzes]: [ActionStep] = parse(blockWith("exec:")).steps;
-export const folder = mkdtempSync(join(tmpdir(), "lockstep action "));
+export const folder = makeTemporaryFolder();
 export const repository = join(folder, "repository");
 export const inRepository = (...path: string[]) => join(repository, ...path);
 export const shell = (script: string, cwd = repository) =>

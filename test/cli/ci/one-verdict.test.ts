@@ -1,20 +1,19 @@
 /** For every way to fail, the exit code and all reports agree, and none gives orders to a CI runner. */
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Ajv2020 } from "ajv/dist/2020.js";
 import { SaxesParser } from "saxes";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { FORMATS } from "../../../src/cli/check/arguments.ts";
 import { COMMANDS } from "../../../src/cli/commands.ts";
 import { dispatch } from "../../../src/cli/dispatch.ts";
 import { REPORT_FORMATS } from "../../../src/cli/fuzz/options.ts";
+import { makeTemporaryFolder } from "../../temporary.ts";
 import { append, committed, HEADER, leading, vote } from "../../trace-check/handlers/lines.ts";
 import { ROOT } from "../program.ts";
 import { commandsIn } from "./runner.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "lockstep-verdict-"));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = makeTemporaryFolder();
 
 const ORDERS = "\n  ::add-mask::a \r::error::b ##[group]c \u0085::warning::d ``` <b>\u001b[31m";
 const isReport = new Ajv2020({ allowUnionTypes: true }).compile(

@@ -1,24 +1,16 @@
 /** dist/lockstep.mjs, alone in a folder. The PATH is empty, so there is no Java and no npm. */
 
 import { once } from "node:events";
-import {
-  copyFileSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from "node:fs";
-import { tmpdir } from "node:os";
+import { copyFileSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Worker } from "node:worker_threads";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { packageFolder } from "../../../src/support/environment.ts";
 import { unpack } from "../../../src/teach/explorer/page/lazy/unpack.ts";
+import { makeTemporaryFolder } from "../../temporary.ts";
 import { ROOT, runProgram } from "../program.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "lockstep-single-"));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = makeTemporaryFolder();
 copyFileSync(join(ROOT, "dist", "lockstep.mjs"), join(folder, "lockstep.mjs"));
 copyFileSync(join(ROOT, "docs/examples/votes-twice.ndjson"), join(folder, "calls.ndjson"));
 copyFileSync(join(ROOT, "spec/examples/election.ndjson"), join(folder, "steps.ndjson"));

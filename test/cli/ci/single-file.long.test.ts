@@ -1,11 +1,10 @@
-import { copyFileSync, mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { copyFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
+import { makeTemporaryFolder } from "../../temporary.ts";
 import { ROOT, runProgram } from "../program.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "lockstep-single-"));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = makeTemporaryFolder();
 copyFileSync(join(ROOT, "dist", "lockstep.mjs"), join(folder, "lockstep.mjs"));
 copyFileSync(join(ROOT, "docs/examples/votes-twice.ndjson"), join(folder, "calls.ndjson"));
 copyFileSync(join(ROOT, "spec/examples/election.ndjson"), join(folder, "steps.ndjson"));

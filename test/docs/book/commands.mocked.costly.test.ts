@@ -3,8 +3,7 @@
  * With UPDATE_README=1, outputs and figures are written instead of compared.
  */
 import { createHash } from "node:crypto";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { afterAll, describe, expect, test, vi } from "vitest";
 import type { TlcRun } from "../../../src/tla/model-check/run-tlc.ts";
@@ -12,6 +11,7 @@ import type { TlcReport } from "../../../src/tla/model-check/tlc-report.ts";
 import { TlcPool } from "../../../src/tla/setup/tlc-pool.ts";
 import { BOOK } from "../../../tools/build/page.ts";
 import { lockstepAgain } from "../../cli/program.ts";
+import { makeTemporaryFolder } from "../../temporary.ts";
 import {
   consoleBlocks,
   ELLIPSIS,
@@ -49,11 +49,10 @@ vi.mock("../../../src/tla/model-check/run-tlc.ts", async (importOriginal) => {
   return { ...real, runTlc };
 });
 
-const scratch = mkdtempSync(join(tmpdir(), "lockstep-book-"));
+const scratch = makeTemporaryFolder();
 
 afterAll(async () => {
   await shared.jvm?.close();
-  rmSync(scratch, { recursive: true, force: true });
 });
 
 const hashOf = (value: unknown) => createHash("sha256").update(JSON.stringify(value)).digest("hex");

@@ -1,8 +1,7 @@
 /** A search passes with the `--allow` that its report has advised. */
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdtempSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, expect, test, vi } from "vitest";
+import { expect, test, vi } from "vitest";
 import { fuzzRaft } from "../../../src/check.ts";
 import { fuzzCommand } from "../../../src/cli/fuzz/fuzz.ts";
 import { formatSchedule } from "../../../src/fuzz/moves/schedule-file.ts";
@@ -12,12 +11,12 @@ import { connectAdapter } from "../../../src/fuzz/targets/adapter/search/campaig
 import { DESIGN_NAMES } from "../../../trace-check/search/calls/cases.ts";
 import { chooseCount, SEED_OFFSET } from "../../sample.ts";
 import { runWithStreams } from "../../support/run-with-streams.ts";
+import { makeTemporaryFolder } from "../../temporary.ts";
 import { buildAdapter } from "./as-program.ts";
 import { designsRaft, type Switch } from "./designs-raft.ts";
 
 vi.setConfig({ testTimeout: 600_000 });
-const folder = mkdtempSync(join(tmpdir(), "lockstep-advice-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = makeTemporaryFolder();
 
 /** They need 17 servers, fixed voters, or a state without commitIndex. designs/named.test.ts follows their advice. */
 const NEVER_IN_A_SEARCH = ["largeChange", "allVotersHold", "losesUncommitted"];

@@ -1,17 +1,16 @@
 /** `--allow` and the invariant check in the simulator. */
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { checkTraces, type FuzzReport, fuzzRaft } from "../../../src/check.ts";
 import { fuzzCommand } from "../../../src/cli/fuzz/fuzz.ts";
 import { runWithStreams } from "../../support/run-with-streams.ts";
+import { makeTemporaryFolder } from "../../temporary.ts";
 import { alone } from "./alone.mjs";
 
 type Request = Parameters<ReturnType<typeof alone>>[0];
 
-const folder = mkdtempSync(join(tmpdir(), "lockstep-fuzz-allow-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = makeTemporaryFolder();
 
 const reportOf = (run: Promise<FuzzReport>): Promise<FuzzReport> => run.catch(({ cause }) => cause);
 

@@ -1,8 +1,7 @@
 /** The fuzzer certifies some of its runs, and says how many. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { describePass, passLine } from "../../../src/cli/fuzz/certificates.ts";
 import { fuzzCommand } from "../../../src/cli/fuzz/fuzz.ts";
 import {
@@ -11,9 +10,9 @@ import {
   NONE_TRIED,
 } from "../../../src/fuzz/targets/adapter/search/certified-runs.ts";
 import { runWithStreams } from "../../support/run-with-streams.ts";
+import { makeTemporaryFolder } from "../../temporary.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "lockstep-certified-runs-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = makeTemporaryFolder();
 
 const ONE = { tried: 1, certified: 1, uncertified: [] };
 const QUIET = { stdout() {}, stderr() {}, env: process.env, color: false };

@@ -1,9 +1,9 @@
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished } from "vitest";
 import { ChildAdapter } from "../../../src/fuzz/targets/adapter/protocol/child.ts";
+import { makeTemporaryFolder, test } from "../../temporary.ts";
 
 // It writes a file when it has answered. A request "twice" gets two lines.
 const ECHO = `const { writeFileSync, writeSync } = require("node:fs");
@@ -17,7 +17,7 @@ const MILLISECONDS = 20;
 
 /** Makes a call, and blocks this process until the child has answered and the time is up. */
 async function callWhileSuspended(request: string) {
-  const cwd = mkdtempSync(join(tmpdir(), "lockstep-child-"));
+  const cwd = makeTemporaryFolder();
   writeFileSync(join(cwd, "echo.cjs"), ECHO);
   const child = new ChildAdapter({
     command: `"${process.execPath}" echo.cjs`,
@@ -28,7 +28,6 @@ async function callWhileSuspended(request: string) {
   });
   onTestFinished(() => {
     child.close();
-    rmSync(cwd, { recursive: true, force: true, maxRetries: 5 });
   });
   const pause = new Int32Array(new SharedArrayBuffer(4));
   const call = async (line: string) => {
@@ -95,9 +94,7 @@ test("several requests go in one write, and the answers before an exit are kept"
 
 test.skipIf(process.platform === "win32")(
   "at its end an adapter sees its input close, and may still write",
-  async () => {
-    const cwd = mkdtempSync(join(tmpdir(), "lockstep-child-"));
-    onTestFinished(() => rmSync(cwd, { recursive: true, force: true }));
+  async ({ folder: cwd }) => {
     const command = "cat; echo no answer; : > cleaned";
     const child = new ChildAdapter({ command, cwd, env: process.env, seconds: 600 });
     expect(await child.call("one")).toBe("one");

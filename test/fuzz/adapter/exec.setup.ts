@@ -1,11 +1,8 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll } from "vitest";
 import { lockstepAgain } from "../../cli/program.ts";
+import { makeTemporaryFolder } from "../../temporary.ts";
 
-export const cwd = mkdtempSync(join(tmpdir(), "lockstep-exec-"));
-afterAll(() => rmSync(cwd, { recursive: true, force: true }));
+export const cwd = makeTemporaryFolder();
 
 export const adapter = (mode: string) =>
   `"${process.execPath}" "${join(import.meta.dirname, "misbehaving.mjs")}" ${mode}`;

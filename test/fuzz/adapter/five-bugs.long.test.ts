@@ -1,18 +1,17 @@
 /** One command lists most of five bugs, in few rows. */
 
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { afterAll, expect, test, vi } from "vitest";
+import { expect, test, vi } from "vitest";
 import { type FuzzReport, fuzzRaft } from "../../../src/check.ts";
 import { Random, scatter } from "../../../src/support/random.ts";
 import { MAIN, runProgram } from "../../cli/program.ts";
 import { isSoak, listSeeds, SEED_OFFSET } from "../../sample.ts";
+import { makeTemporaryFolder } from "../../temporary.ts";
 import { buildAdapter } from "./as-program.ts";
 import { type Flaw, smallRaft } from "./small-raft.ts";
 
-const cwd = mkdtempSync(join(tmpdir(), "lockstep-five-bugs-"));
-afterAll(() => rmSync(cwd, { recursive: true, force: true }));
+const cwd = makeTemporaryFolder();
 
 /** Each flaw that is a bug. A set has at most one of a list, because one disables the code of the next. */
 const BUGS: readonly (Flaw | readonly Flaw[])[] = [

@@ -1,23 +1,22 @@
 /** `--keep-going` and `keepGoing`. Most Rafts here have one server, which makes their runs cheap. */
 
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { type CauseRow, type FuzzReport, fuzzRaft } from "../../../src/check.ts";
 import { parseSchedule } from "../../../src/fuzz/moves/schedule-file.ts";
 import { identifyCause } from "../../../src/fuzz/targets/adapter/counterexample/failure-cause.ts";
 import { replay } from "../../../src/fuzz/targets/adapter/faults/replay.ts";
 import { connectAdapter } from "../../../src/fuzz/targets/adapter/search/campaign.ts";
 import { lockstepAgain } from "../../cli/program.ts";
+import { makeTemporaryFolder } from "../../temporary.ts";
 import { alone } from "./alone.mjs";
 import { queuedRaft } from "./queued-raft.ts";
 import { failureOf as failureOfMoves, type Raft } from "./replays.ts";
 import { ELECTION, failureOf } from "./searches.ts";
 import { type Flaw, smallRaft } from "./small-raft.ts";
 
-const cwd = mkdtempSync(join(tmpdir(), "lockstep-keep-going-"));
-afterAll(() => rmSync(cwd, { recursive: true, force: true }));
+const cwd = makeTemporaryFolder();
 
 const OPTIONS = { servers: [1], runs: 3, harmMoves: 0, keepGoing: true };
 

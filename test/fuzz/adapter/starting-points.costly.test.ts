@@ -1,14 +1,13 @@
 import { spawnSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { packageFolder } from "../../../src/support/environment.ts";
 import { lockstepAgain } from "../../cli/program.ts";
 import { sample } from "../../sample.ts";
+import { makeTemporaryFolder } from "../../temporary.ts";
 
-const root = mkdtempSync(join(tmpdir(), "lockstep-adapters-"));
-afterAll(() => rmSync(root, { recursive: true, force: true }));
+const root = makeTemporaryFolder();
 
 const NODE = `"${process.execPath}"`;
 const MODULES = join(packageFolder(), "node_modules");

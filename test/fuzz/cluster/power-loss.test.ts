@@ -1,7 +1,6 @@
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { beforeEach, describe, expect, it } from "vitest";
 import { failingDisk } from "../../../src/fuzz/cluster/disk/failing-disk.ts";
 import { losePower } from "../../../src/fuzz/cluster/disk/lose-power.ts";
 import { RecordedFiles, UNDO_LOG } from "../../../src/fuzz/cluster/disk/recorded-files.ts";
@@ -9,17 +8,17 @@ import { readUndoLog } from "../../../src/fuzz/cluster/disk/undo.ts";
 import { nodeFiles } from "../../../src/server/storage/node-files.ts";
 import { writeDurably } from "../../../src/server/storage/whole-files.ts";
 import { Random } from "../../../src/support/random.ts";
+import { makeTemporaryFolder } from "../../temporary.ts";
 
 let folder: string;
 let disk: string;
 let notes: string;
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "lockstep-power-loss-"));
+  folder = makeTemporaryFolder();
   disk = join(folder, "disk");
   notes = join(folder, "notes");
   mkdirSync(disk);
 });
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 const path = (name: string): string => join(disk, name);
 const text = (name: string): string => readFileSync(path(name), "utf8");

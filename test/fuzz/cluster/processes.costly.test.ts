@@ -1,19 +1,18 @@
 import { spawn } from "node:child_process";
 import { EventEmitter, once } from "node:events";
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
-import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { beforeEach, describe, expect, it } from "vitest";
 import { LocalCluster } from "../../../src/fuzz/cluster/local-cluster.ts";
 import { lockstep, lockstepAgain, MAIN, ROOT } from "../../cli/program.ts";
 import { sampled } from "../../sample.ts";
+import { makeTemporaryFolder } from "../../temporary.ts";
 
 let folder: string;
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "lockstep-cluster-"));
+  folder = makeTemporaryFolder();
 });
-afterEach(() => rmSync(folder, { recursive: true, force: true, maxRetries: 5 }));
 
 /** A few hundred commands test the same as the thousands that a cluster executes at full speed. */
 const FEW = ["--clients", "4", "--pause", "40"];

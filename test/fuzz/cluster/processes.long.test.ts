@@ -1,8 +1,7 @@
-import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
-import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { beforeEach, describe, expect, test } from "vitest";
 import type { ScheduledFault } from "../../../src/fuzz/cluster/chaos/schedule.ts";
 import { LocalCluster } from "../../../src/fuzz/cluster/local-cluster.ts";
 import {
@@ -11,12 +10,12 @@ import {
   runCluster,
 } from "../../../src/fuzz/cluster/run-cluster.ts";
 import { checkPaths, createCompiledEngine, readWords } from "../../../trace-check/index.ts";
+import { makeTemporaryFolder } from "../../temporary.ts";
 
 let folder: string;
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "lockstep-cluster-"));
+  folder = makeTemporaryFolder();
 });
-afterEach(() => rmSync(folder, { recursive: true, force: true, maxRetries: 5 }));
 
 describe("five servers", () => {
   test("serve with two down, and not with three", async () => {

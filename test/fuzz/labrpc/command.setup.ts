@@ -1,11 +1,10 @@
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { cpSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, expect } from "vitest";
+import { expect } from "vitest";
+import { makeTemporaryFolder } from "../../temporary.ts";
 import type { Edit } from "./removed-rules.ts";
 
-export const folder = mkdtempSync(join(tmpdir(), "lockstep-labrpc-test-"));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+export const folder = makeTemporaryFolder();
 
 export const LAB = join(import.meta.dirname, "lab");
 

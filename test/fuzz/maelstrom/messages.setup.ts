@@ -1,15 +1,12 @@
 /** What messages.costly.test.ts and its long cases share. */
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll } from "vitest";
 import { checkMessages } from "../../../src/fuzz/maelstrom/checkers.ts";
 import { LinesFile, packIfLarge } from "../../../src/fuzz/maelstrom/run-folder.ts";
 import { forgetRule } from "../../../src/fuzz/moves/forgotten-rules.ts";
+import { makeTemporaryFolder } from "../../temporary.ts";
 import { type MockOptions, virtualRun } from "./virtual.ts";
 
-export const folder = mkdtempSync(join(tmpdir(), "lockstep-maelstrom-"));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+export const folder = makeTemporaryFolder();
 
 /** Odd seeds have three servers, and even seeds five. */
 export async function checked(seed: number, mock: MockOptions, maxBytes?: number) {

@@ -1,17 +1,15 @@
 /** The messages of many authors are read as the same wire trace, or an error gives a remedy. */
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { readingLines } from "../../../src/cli/fuzz/maelstrom-reading.ts";
 import { checkMessages } from "../../../src/fuzz/maelstrom/checkers.ts";
 import { Dialect } from "../../../src/fuzz/maelstrom/reading/dialect.ts";
 import { type LoggedLine, writeWireTrace } from "../../../src/fuzz/maelstrom/reading/wire-trace.ts";
 import { LinesFile } from "../../../src/fuzz/maelstrom/run-folder.ts";
+import { makeTemporaryFolder } from "../../temporary.ts";
 import type { Json } from "./virtual.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "lockstep-maelstrom-"));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = makeTemporaryFolder();
 
 /** Each message goes from a to b, or back if it is in a list. It arrives at once. */
 async function read(messages: readonly Json[], ...corrections: readonly string[]) {

@@ -2,15 +2,15 @@
  * Behaviors that TLC generates go through the core without a difference, and a planted
  * difference is found. LOCKSTEP_BEHAVIOURS says how many.
  */
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import type { CommandIo } from "../../../src/cli/command.ts";
 import { replayCommand } from "../../../src/cli/replay.ts";
 import { chooseCount, SEED_OFFSET, sampled } from "../../sample.ts";
 import { findChecker, TLC_MILLISECONDS } from "../../spec/checker.ts";
 import { runWithStreams } from "../../support/run-with-streams.ts";
+import { makeTemporaryFolder } from "../../temporary.ts";
 import { generateBehaviours } from "./tlc-behaviours.ts";
 
 const WANTED = Number(
@@ -21,15 +21,7 @@ const BATCH = 1000;
 const FIRST_SEED = SEED_OFFSET + 1;
 
 const checker = await findChecker();
-let scratch = "";
-
-beforeAll(() => {
-  scratch = mkdtempSync(join(tmpdir(), "lockstep-behaviours-"));
-});
-
-afterAll(() => {
-  rmSync(scratch, { recursive: true, force: true });
-});
+const scratch = makeTemporaryFolder();
 
 interface Report {
   readonly behaviours: number;

@@ -1,8 +1,7 @@
 /** Replay reads each form of input, and reports what is wrong with an invalid one. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { raftRules } from "../../../src/core/index.ts";
 import { BehaviourReader } from "../../../src/fuzz/replay/behaviours.ts";
 import { ReplayInputError } from "../../../src/fuzz/replay/inputs.ts";
@@ -10,17 +9,10 @@ import { replayBehaviours } from "../../../src/fuzz/replay/replay-behaviours.ts"
 import { TraceReplay } from "../../../src/fuzz/replay/replay-trace.ts";
 import type { Replayed } from "../../../src/fuzz/replay/report.ts";
 import { parseTrace } from "../../../src/trace/reader.ts";
+import { makeTemporaryFolder } from "../../temporary.ts";
 
 const ROOT = resolve(import.meta.dirname, "../../..");
-let folder = "";
-
-beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), "lockstep-forms-"));
-});
-
-afterAll(() => {
-  rmSync(folder, { recursive: true, force: true });
-});
+const folder = makeTemporaryFolder();
 
 const REQUEST = `[ type |-> "RequestVoteRequest",
     to |-> s2,

@@ -1,6 +1,4 @@
 import { once } from "node:events";
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { Worker } from "node:worker_threads";
@@ -8,6 +6,7 @@ import { expect, onTestFinished, test } from "vitest";
 import type { RunResult } from "../../../src/fuzz/targets/whole-servers/run.ts";
 import * as library from "../../../src/index.ts";
 import { ROOT } from "../../../tools/build/prepare.ts";
+import { makeTemporaryFolder } from "../../temporary.ts";
 
 const NOT_DRAWN = {
   "NodeServer.renewCertificate": "the simulated network has no TLS",
@@ -33,10 +32,9 @@ function listOperations(): string[] {
 function startSimulator(first = ""): (seed: number) => Promise<RunResult> {
   const url = pathToFileURL(join(ROOT, "dist/src/fuzz/targets/whole-servers/worker.js"));
   const worker = new Worker(`${first}; import(${JSON.stringify(url)});`, { eval: true });
-  const folder = mkdtempSync(join(tmpdir(), "lockstep-operations-"));
+  const folder = makeTemporaryFolder();
   onTestFinished(async () => {
     await worker.terminate();
-    rmSync(folder, { recursive: true });
   });
   return async (seed) => {
     worker.postMessage({ seed, sizes: [3], traces: join(folder, `${seed}`) });

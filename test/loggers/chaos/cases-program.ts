@@ -1,10 +1,10 @@
 /** A compiled program with many cases, for the tests of the clients in Rust and C++. */
 import { spawnSync } from "node:child_process";
-import { cpSync, mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { cpSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, beforeAll, expect } from "vitest";
+import { beforeAll, expect } from "vitest";
 import { ROOT } from "../../docs/documents.ts";
+import { makeTemporaryFolder } from "../../temporary.ts";
 import { newFolder, run } from "../wire/folder.ts";
 
 /**
@@ -14,9 +14,8 @@ import { newFolder, run } from "../wire/folder.ts";
  * @returns a function that runs it with these arguments, by default for three seeds
  */
 export function compileCases(source: string, loggers: readonly string[], compile: string) {
-  let root = "";
+  const root = makeTemporaryFolder();
   beforeAll(() => {
-    root = mkdtempSync(join(tmpdir(), "lockstep-chaos-cases-"));
     cpSync(join(import.meta.dirname, source), join(root, source), { recursive: true });
     for (const file of loggers) cpSync(join(ROOT, "loggers", file), join(root, file));
     const [compiler = "", ...args] = compile.split(" ");
@@ -26,7 +25,6 @@ export function compileCases(source: string, loggers: readonly string[], compile
     });
     expect(status, stderr).toBe(0);
   }, 600_000);
-  afterAll(() => rmSync(root, { recursive: true, force: true }));
 
   return (args: string, env: NodeJS.ProcessEnv = {}) => {
     const folder = newFolder();

@@ -1,12 +1,11 @@
 /** The client of the chaos test in Go. The folder go/ has the tests that this file runs. */
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
+import { makeTemporaryFolder } from "../../temporary.ts";
 import { has, newFolder, run, withLoggers } from "../wire/folder.ts";
 
-const home = mkdtempSync(join(tmpdir(), "lockstep-chaos-go-"));
-afterAll(() => rmSync(home, { recursive: true, force: true }));
+const home = makeTemporaryFolder();
 
 let program: string | undefined;
 

@@ -1,10 +1,10 @@
 /** The chaos test in Java, on a small Raft. errors/java.ts has the planted crashes. */
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, readdirSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readdirSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { beforeAll, describe, expect, test } from "vitest";
 import { ROOT } from "../../docs/documents.ts";
+import { makeTemporaryFolder } from "../../temporary.ts";
 import { has, newFolder, run } from "../wire/folder.ts";
 
 const SOURCES = join(import.meta.dirname, "java");
@@ -24,7 +24,7 @@ describe.skipIf(!has("javac", "-version"))("the chaos test in Java", { timeout: 
     });
 
   beforeAll(() => {
-    classes = mkdtempSync(join(tmpdir(), "lockstep-chaos-java-"));
+    classes = makeTemporaryFolder();
     const files = [
       ...CLIENT.map((file) => join(ROOT, "loggers", file)),
       ...readdirSync(SOURCES).map((file) => join(SOURCES, file)),
@@ -33,7 +33,6 @@ describe.skipIf(!has("javac", "-version"))("the chaos test in Java", { timeout: 
     const { status, stderr } = spawnSync("javac", [...flags, ...files], { encoding: "utf8" });
     expect(status, stderr).toBe(0);
   }, 600_000);
-  afterAll(() => rmSync(classes, { recursive: true, force: true }));
 
   test.for([
     ["ChaosCases ordered", "1"],

@@ -1,14 +1,14 @@
 /** The chaos test under Jest, which has hundreds of packages. So a clone does not install it. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { beforeAll, expect, test } from "vitest";
+import { makeTemporaryFolder } from "../../temporary.ts";
 import { run } from "../wire/folder.ts";
 import { listRows } from "./errors/javascript.ts";
 import { expectRed } from "./errors/row.ts";
 import { createFolder } from "./project.ts";
 
-const prefix = mkdtempSync(join(tmpdir(), "lockstep-jest-"));
+const prefix = makeTemporaryFolder();
 const SETTINGS = JSON.stringify({ transform: {}, testTimeout: 600_000 });
 const JEST = `node --experimental-vm-modules ${prefix}/node_modules/jest/bin/jest.js --config ${SETTINGS}`;
 
@@ -19,7 +19,6 @@ beforeAll(() => {
   );
   expect(status, output).toBe(0);
 }, 600_000);
-afterAll(() => rmSync(prefix, { recursive: true }));
 
 test.for(listRows(["Jest", "", `${JEST} it.test.mjs`]))("$name is red", expectRed);
 

@@ -7,12 +7,12 @@
  * - traces whose names say their verdicts.
  */
 import { spawnSync } from "node:child_process";
-import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { cpSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { beforeAll, describe, expect, test } from "vitest";
 import { canonicalJson, parseJson } from "../../../trace-check/read/files/json.ts";
 import { lockstepAgain } from "../../cli/program.ts";
+import { makeTemporaryFolder } from "../../temporary.ts";
 
 const LOGGERS = resolve(import.meta.dirname, "../../../loggers");
 const QUICK_START = "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC";
@@ -82,7 +82,7 @@ describe.for(Object.entries(LANGUAGES))("the logger for %s", ([name, language]) 
     readFileSync(join(home, file), "utf8").trimEnd().split("\n").slice(1).map(parseJson);
 
   beforeAll(() => {
-    home = mkdtempSync(join(tmpdir(), "lockstep-whole-"));
+    home = makeTemporaryFolder();
     for (const source of [import.meta.dirname, LOGGERS]) cpSync(source, home, { recursive: true });
     cpSync(join(LOGGERS, "rafttrace.go"), join(home, "rafttrace", "rafttrace.go"));
     writeFileSync(join(home, "go.mod"), "module cases\n\ngo 1.15\n");
@@ -91,7 +91,6 @@ describe.for(Object.entries(LANGUAGES))("the logger for %s", ([name, language]) 
       expect(status, `${command}: ${stderr}`).toBe(0);
     }
   }, 300_000);
-  afterAll(() => rmSync(home, { recursive: true, force: true }));
 
   define("logs equal commands alike in every place, and different ones never", () => {
     const recipeOfText = new Map<string, unknown>();

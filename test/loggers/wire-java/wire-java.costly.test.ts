@@ -1,13 +1,13 @@
 /** The wire logger for Java, and its network with faults. WireCases.java writes the traces. */
 
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { beforeAll, describe, expect, test } from "vitest";
 import { checkTraces } from "../../../trace-check/index.ts";
 import { lockstepAgain } from "../../cli/program.ts";
 import { ROOT, readDocument } from "../../docs/documents.ts";
+import { makeTemporaryFolder } from "../../temporary.ts";
 import { breaksNoRule } from "../../trace-check/assuming.ts";
 
 const QUICK_START = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"];
@@ -43,7 +43,7 @@ describe.skipIf(spawnSync("javac", ["-version"]).status !== 0)("the wire logger 
     });
 
   beforeAll(async () => {
-    home = mkdtempSync(join(tmpdir(), "lockstep-wire-java-"));
+    home = makeTemporaryFolder();
     const sources = [join(import.meta.dirname, "WireCases.java")];
     for (const name of ["java", "java-network"]) {
       const { file, text } = JSON.parse(
@@ -66,7 +66,6 @@ describe.skipIf(spawnSync("javac", ["-version"]).status !== 0)("the wire logger 
       expect(status, stderr).toBe(0);
     }
   }, 1_100_000);
-  afterAll(() => rmSync(home, { recursive: true, force: true }));
 
   test.each([
     ["passes", "passes"],

@@ -1,17 +1,15 @@
 /** Folders in which programs use the loggers, as in a user's repository. */
 import { spawnSync } from "node:child_process";
-import { cpSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { cpSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { onTestFinished } from "vitest";
+import { makeTemporaryFolder } from "../../temporary.ts";
 
 const ROOT = join(import.meta.dirname, "../../..");
 const LOGGERS = join(ROOT, "loggers");
 
 /** An empty folder, which is removed when the test ends. */
 export function newFolder(): string {
-  const folder = mkdtempSync(join(tmpdir(), "lockstep-wire-loggers-"));
-  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+  const folder = makeTemporaryFolder();
   return folder;
 }
 

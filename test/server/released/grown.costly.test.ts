@@ -1,13 +1,13 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { freePorts } from "../../../src/fuzz/cluster/network/ports.ts";
 import { StoreClient } from "../../../src/index.ts";
 import { MAIN } from "../../cli/program.ts";
+import { makeTemporaryFolder } from "../../temporary.ts";
 
 /** What a cluster of release 0.1.0 had on its disks, and the values that its clients had written. */
 interface Stored {
@@ -23,7 +23,7 @@ const stored: Stored = JSON.parse(
 let folder: string;
 const running = new Map<string, ChildProcess>();
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "lockstep-released-"));
+  folder = makeTemporaryFolder();
   for (const [path, content] of Object.entries(stored.files)) {
     mkdirSync(dirname(join(folder, path)), { recursive: true });
     writeFileSync(join(folder, path), Buffer.from(content, "base64"));
@@ -31,7 +31,6 @@ beforeEach(() => {
 });
 afterEach(async () => {
   for (const id of running.keys()) await end(id);
-  rmSync(folder, { recursive: true, force: true });
 });
 
 /** Resolves when the server has started. */

@@ -1,13 +1,12 @@
 /** Five servers with sessions change their release one by one, each by `kill -9` under load. */
 import { type ChildProcess, fork } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished } from "vitest";
 import { freePorts } from "../../../src/fuzz/cluster/network/ports.ts";
 import { ClientError, SessionClient } from "../../../src/index.ts";
 import { sampled } from "../../sample.ts";
+import { makeTemporaryFolder } from "../../temporary.ts";
 import { until } from "../cluster.ts";
 import { unpackLastRelease } from "./releases.ts";
 
@@ -28,7 +27,7 @@ const NAMES = Object.keys(PLANS) as (keyof typeof PLANS)[];
 
 sampled(NAMES, (name) => name === NAMES[0])("%s: no write is lost or changed", async (name) => {
   const { releases, snapshotBytes } = PLANS[name];
-  const root = mkdtempSync(join(tmpdir(), "lockstep-killed-upgrade-"));
+  const root = makeTemporaryFolder();
   const libraries = {
     old: unpackLastRelease(root),
     new: new URL("../../../dist/src/index.js", import.meta.url).href,
@@ -63,7 +62,6 @@ sampled(NAMES, (name) => name === NAMES[0])("%s: no write is lost or changed", a
     isOver = true;
     for (const client of clients) client.close();
     await Promise.all(IDS.map(kill));
-    rmSync(root, { recursive: true, force: true });
   });
 
   const acknowledged: string[] = [];

@@ -1,10 +1,9 @@
 /** Servers of the last release and of this one in one cluster. */
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, expect, test } from "vitest";
 import { freePorts } from "../../../src/fuzz/cluster/network/ports.ts";
 import * as current from "../../../src/index.ts";
+import { makeTemporaryFolder } from "../../temporary.ts";
 import { until } from "../cluster.ts";
 import { type Release, unpackLastRelease } from "./releases.ts";
 
@@ -15,11 +14,10 @@ afterEach(async () => {
   for (const client of clients.splice(0)) client.close();
   await Promise.all([...running.values()].map((server) => server.stop()));
   running.clear();
-  rmSync(folder, { recursive: true, force: true });
 });
 
 test("a cluster of the last release is upgraded and rolled back under load, and loses nothing", async () => {
-  folder = mkdtempSync(join(tmpdir(), "lockstep-upgrade-"));
+  folder = makeTemporaryFolder();
   const released: Release = await import(unpackLastRelease(folder));
   const ids = ["s1", "s2", "s3"];
   const ports = await freePorts(3);

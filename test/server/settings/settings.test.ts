@@ -1,7 +1,6 @@
 import { once } from "node:events";
-import { existsSync, mkdtempSync, rmSync } from "node:fs";
+import { existsSync, rmSync } from "node:fs";
 import { type AddressInfo, createServer } from "node:net";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import {
@@ -13,11 +12,12 @@ import {
   StoreClient,
   startServer,
 } from "../../../src/index.ts";
+import { makeTemporaryFolder } from "../../temporary.ts";
 import { LocalCluster } from "../cluster.ts";
 
 let folder: string;
 beforeEach(() => {
-  folder = join(mkdtempSync(join(tmpdir(), "lockstep-settings-")), "s1");
+  folder = join(makeTemporaryFolder(), "s1");
 });
 afterEach(() => {
   rmSync(join(folder, ".."), { recursive: true, force: true });

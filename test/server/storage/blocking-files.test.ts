@@ -1,14 +1,12 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, expect, test, vi } from "vitest";
 import { systemError } from "../../../src/server/storage/files.ts";
 import { blockingFiles, system } from "../../../src/server/storage/node-files.ts";
+import { makeTemporaryFolder } from "../../temporary.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "lockstep-blocking-"));
+const folder = makeTemporaryFolder();
 afterEach(() => {
   vi.restoreAllMocks();
-  rmSync(folder, { recursive: true });
 });
 
 test("each sync is one flush, on the main thread only for a few bytes on a fast disk", async () => {

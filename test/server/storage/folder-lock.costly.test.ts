@@ -1,29 +1,20 @@
 import { type ChildProcess, fork, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import {
-  existsSync,
-  linkSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from "node:fs";
-import { tmpdir } from "node:os";
+import { existsSync, linkSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
+import { afterEach, beforeEach, describe, expect, vi } from "vitest";
 import { SettingError } from "../../../src/server/settings/settings.ts";
 import { systemError } from "../../../src/server/storage/files.ts";
 import { FolderInUse, FolderLock } from "../../../src/server/storage/folder-lock.ts";
 import { startFromSystemTool } from "../../../src/server/storage/lock-owner.ts";
 import { isLong } from "../../sample.ts";
+import { makeTemporaryFolder, test } from "../../temporary.ts";
 import { around } from "./system-calls.ts";
 
 let folder: string;
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "lockstep-lock-"));
+  folder = makeTemporaryFolder();
 });
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 /** The text of a lock whose owner is dead. */
 function deadOwner(token: string): string {
@@ -60,9 +51,10 @@ describe("the lock of a dead process", () => {
     await lock.release();
   });
 
-  test("belongs to the process that takes it over, even before that has finished", async () => {
+  test("belongs to the process that takes it over, even before that has finished", async ({
+    folder: other,
+  }) => {
     write("lock", deadOwner("abc"));
-    const other = mkdtempSync(join(tmpdir(), "lockstep-lock-"));
     await FolderLock.acquire(other);
     linkSync(join(other, "lock"), join(folder, "lock.after-abc"));
     rmSync(other, { recursive: true });

@@ -1,19 +1,19 @@
 /** Files in a server's folder that another cluster, history or server has written. */
 import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { beforeAll, describe, expect, test } from "vitest";
 import { freePorts } from "../../../src/fuzz/cluster/network/ports.ts";
 import * as current from "../../../src/index.ts";
 import { nodeFiles } from "../../../src/server/storage/node-files.ts";
 import { planRecovery, recoverFolder } from "../../../src/server/storage/recover-folder.ts";
 import { sample } from "../../sample.ts";
+import { makeTemporaryFolder } from "../../temporary.ts";
 import { Register, until } from "../cluster.ts";
 import { unpackFolder } from "../released/releases.ts";
 
 const ALL = ["wal", "snapshots", "flushed"];
 
-let root: string;
+const root = makeTemporaryFolder();
 /** Folders with equal names and sizes, but other commands. Each has a snapshot, and a log after it. */
 const made = { own: "", twin: "", old: "", oldTwin: "" };
 
@@ -116,12 +116,10 @@ async function make(letter: string): Promise<string> {
 }
 
 beforeAll(async () => {
-  root = mkdtempSync(join(tmpdir(), "lockstep-foreign-"));
   [made.own, made.twin] = await Promise.all([make("a"), make("b")]);
   made.old = unpackFolder("0.4.0, twin a", newFolder());
   made.oldTwin = unpackFolder("0.4.0, twin b", newFolder());
 });
-afterAll(() => rmSync(root, { recursive: true, force: true }));
 
 const PARTS: Readonly<Record<string, (donor: string) => readonly string[]>> = {
   "all data": () => ALL,

@@ -1,13 +1,13 @@
-import { mkdtempSync, readdirSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readdirSync } from "node:fs";
 import { join } from "node:path";
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { beforeEach, expect, test } from "vitest";
 import { MemoryFiles } from "../../../src/fuzz/targets/whole-servers/memory-files.ts";
 import { wholeText } from "../../../src/server/codec/index.ts";
 import { openDisk } from "../../../src/server/storage/disk-storage.ts";
 import { foundFolder } from "../../../src/server/storage/found-folder.ts";
 import { isClaimed } from "../../../src/server/storage/identity.ts";
 import { nodeFiles } from "../../../src/server/storage/node-files.ts";
+import { makeTemporaryFolder } from "../../temporary.ts";
 
 const OWN = { clusterId: "c", id: "s1", servers: ["s1", "s2", "s3"], restoredFrom: "digest" };
 const SNAPSHOT = { lastIncludedIndex: 7, lastIncludedTerm: 2 };
@@ -18,12 +18,8 @@ let folder: string;
 let files: MemoryFiles;
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "lockstep-found-"));
+  folder = makeTemporaryFolder();
   files = new MemoryFiles();
-});
-
-afterEach(() => {
-  rmSync(folder, { recursive: true });
 });
 
 function found(pieces: readonly string[]): Promise<void> {

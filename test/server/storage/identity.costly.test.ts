@@ -1,20 +1,16 @@
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { beforeEach, describe, expect, test } from "vitest";
 import { KeyValueMachine, type NodeServer, nodeFiles, startServer } from "../../../src/index.ts";
 import type { NodeServerOptions } from "../../../src/server/settings/options.ts";
 import { openStorage } from "../../../src/server/storage/disk-storage.ts";
+import { makeTemporaryFolder } from "../../temporary.ts";
 import { makeAuthority, makeCertificate } from "../certificates.ts";
 
 let folder: string;
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "lockstep-identity-"));
-});
-
-afterEach(() => {
-  rmSync(folder, { recursive: true, force: true });
+  folder = makeTemporaryFolder();
 });
 
 function start(options: Partial<NodeServerOptions> = {}): Promise<NodeServer> {

@@ -1,16 +1,15 @@
 /** The lock of a folder whose owner has another PID namespace, as in another container. */
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { beforeEach, expect, test } from "vitest";
 import { FolderInUse, FolderLock } from "../../../src/server/storage/folder-lock.ts";
+import { makeTemporaryFolder } from "../../temporary.ts";
 
 let folder: string;
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "lockstep-lock-"));
+  folder = makeTemporaryFolder();
 });
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 const hasFlock = process.platform === "linux" && spawnSync("flock", ["-h"]).error === undefined;
 // An ordinary user may make a PID namespace only inside a user namespace.

@@ -1,16 +1,13 @@
 /** What lock-of-dead-owner.costly.test.ts and its long cases share. */
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { afterEach, beforeEach } from "vitest";
+import { beforeEach } from "vitest";
 import { FolderLock } from "../../../src/server/storage/folder-lock.ts";
+import { makeTemporaryFolder } from "../../temporary.ts";
 
 export let folder: string;
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "lockstep-lock-"));
+  folder = makeTemporaryFolder();
 });
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 export const hasFlock =
   process.platform === "linux" && spawnSync("flock", ["-h"]).error === undefined;

@@ -1,15 +1,14 @@
-import fs, { mkdirSync, mkdtempSync, readlinkSync, rmSync, statSync, writeFileSync } from "node:fs";
+import fs, { mkdirSync, readlinkSync, statSync, writeFileSync } from "node:fs";
 import { type FileHandle, open } from "node:fs/promises";
-import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { expect, onTestFinished, test, vi } from "vitest";
+import { expect, onTestFinished, vi } from "vitest";
 import { nodeFiles, system } from "../../../src/server/storage/node-files.ts";
+import { makeTemporaryFolder, test } from "../../temporary.ts";
 import { around } from "./system-calls.ts";
 
 test.skipIf(process.platform !== "linux")(
   "a new folder is durable in its parent, so a power loss does not erase it with the log",
-  async () => {
-    const first = mkdtempSync(join(tmpdir(), "lockstep-files-"));
+  async ({ folder: first }) => {
     const folder = join(first, "servers", "s1");
     const handle = await open(first);
     const synced: string[] = [];
@@ -23,15 +22,13 @@ test.skipIf(process.platform !== "linux")(
     await nodeFiles.makeFolder(folder);
     expect(synced).toHaveLength(2);
     sync.mockRestore();
-    rmSync(first, { recursive: true });
   },
 );
 
 function newPath(): string {
-  const folder = mkdtempSync(join(tmpdir(), "lockstep-files-"));
+  const folder = makeTemporaryFolder();
   onTestFinished(() => {
     vi.restoreAllMocks();
-    rmSync(folder, { recursive: true });
   });
   return join(folder, "new");
 }

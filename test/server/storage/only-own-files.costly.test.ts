@@ -2,17 +2,15 @@
 import {
   existsSync,
   mkdirSync,
-  mkdtempSync,
   readdirSync,
   readFileSync,
   rmSync,
   symlinkSync,
   writeFileSync,
 } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Readable } from "node:stream";
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { beforeEach, expect, test } from "vitest";
 import {
   type Files,
   nodeFiles,
@@ -22,14 +20,14 @@ import {
   Unfinished,
 } from "../../../src/index.ts";
 import { segmentName } from "../../../src/server/storage/wal/segment.ts";
+import { makeTemporaryFolder } from "../../temporary.ts";
 import { Register } from "../cluster.ts";
 import { failingFrom } from "./failing-files.ts";
 
 let root: string;
 beforeEach(() => {
-  root = mkdtempSync(join(tmpdir(), "lockstep-own-"));
+  root = makeTemporaryFolder();
 });
-afterEach(() => rmSync(root, { recursive: true }));
 
 const optionsOf = (name: string) => ({
   id: "s1",

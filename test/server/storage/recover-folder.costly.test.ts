@@ -1,6 +1,4 @@
-import { mkdtempSync, readdirSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { readdirSync } from "node:fs";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { commandOf, configurationIn } from "../../../src/core/index.ts";
 import { MemoryFiles } from "../../../src/fuzz/targets/whole-servers/memory-files.ts";
@@ -11,6 +9,7 @@ import { planRecovery, recoverFolder } from "../../../src/server/storage/recover
 import { SnapshotStore } from "../../../src/server/storage/snapshot-store.ts";
 import { Unfinished } from "../../../src/server/storage/unfinished.ts";
 import { Random } from "../../../src/support/random.ts";
+import { makeTemporaryFolder } from "../../temporary.ts";
 
 const LATER = {
   voters: ["s2", "s3", "s4"],
@@ -25,13 +24,12 @@ let folder: string;
 let files: MemoryFiles;
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "lockstep-recover-"));
+  folder = makeTemporaryFolder();
   files = new MemoryFiles();
 });
 
 afterEach(() => {
   vi.restoreAllMocks();
-  rmSync(folder, { recursive: true });
 });
 
 const open = () => openDisk({ files, folder, segmentBytes: 4096, onTrace: () => {} });

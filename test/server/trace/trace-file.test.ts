@@ -1,17 +1,16 @@
-import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { appendFileSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { beforeEach, expect, test } from "vitest";
 import { TraceFile, TraceNotResumable } from "../../../src/server/trace/trace-file.ts";
 import { MAX_LINE_BYTES } from "../../../src/trace/format.ts";
+import { makeTemporaryFolder } from "../../temporary.ts";
 
 let folder: string;
 let path: string;
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "lockstep-trace-file-"));
+  folder = makeTemporaryFolder();
   path = join(folder, "s1.ndjson");
 });
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 const HEADER = {
   servers: ["s1"],

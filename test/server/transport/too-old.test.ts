@@ -1,12 +1,10 @@
 /** A peer whose release cannot take part in a rolling upgrade. */
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished } from "vitest";
 import { startServer } from "../../../src/index.ts";
 import { ByteWriter, FRAME, serversDigest } from "../../../src/server/codec/index.ts";
 import { NO_HISTORY } from "../../../src/server/history/history.ts";
 import { type Pong, readPong, TOO_OLD, writePong } from "../../../src/server/transport/pong.ts";
+import { test } from "../../temporary.ts";
 import { Register, until } from "../cluster.ts";
 import { closeRaw, dialRaw, frame, hello, startWelcoming } from "./raw.ts";
 
@@ -41,11 +39,10 @@ test("a pong may have further fields, but must lack none", () => {
     expect(() => readPong(whole.subarray(0, length), "s2")).toThrow(TOO_OLD);
 });
 
-test("both servers get an error with the step of the upgrade", async () => {
+test("both servers get an error with the step of the upgrade", async ({ folder }) => {
   const old = await startWelcoming((socket) =>
     socket.write(frame((writer) => writer.bytes(encodePong().subarray(0, -2)))),
   );
-  const folder = mkdtempSync(join(tmpdir(), "lockstep-too-old-"));
   const errors: string[] = [];
   const server = await startServer({
     id: "s1",
@@ -62,7 +59,6 @@ test("both servers get an error with the step of the upgrade", async () => {
     await server.stop();
     closeRaw();
     old.close();
-    rmSync(folder, { recursive: true });
   });
 
   expect(await until(() => errors[0] ?? null)).toMatch(/s2: .*upgrade all servers together/);

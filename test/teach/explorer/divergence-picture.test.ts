@@ -1,16 +1,15 @@
 /** `lockstep explore --out FILE.svg`, which draws the picture of docs/teach.md. */
-import { copyFileSync, existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { copyFileSync, existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { SaxesParser } from "saxes";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { lockstepAgain, ROOT } from "../../cli/program.ts";
+import { makeTemporaryFolder } from "../../temporary.ts";
 
 const TRACE = join(ROOT, "docs", "examples", "votes-twice.ndjson");
 const PICTURE = join(ROOT, "docs", "votes-twice.svg");
 
-const folder = mkdtempSync(join(tmpdir(), "lockstep-picture-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = makeTemporaryFolder();
 
 test("the picture of docs/teach.md is what the command draws (UPDATE_README=1 writes it)", async () => {
   const file = join(folder, "readme.svg");

@@ -1,13 +1,12 @@
 /** The long cases of page-work.costly.test.ts. */
 import { once } from "node:events";
-import { mkdtempSync, readdirSync, renameSync, rmSync } from "node:fs";
+import { readdirSync, renameSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { BrowserContext, BrowserContextOptions, Locator } from "playwright-core";
-import { afterEach, describe, expect, onTestFinished, test } from "vitest";
+import { afterEach, describe, expect, onTestFinished } from "vitest";
 import { emptyPage } from "../../../src/cli/explore/page-text.ts";
 import { siteOf } from "../../../src/cli/explore/site.ts";
 import { EXERCISES } from "../../../src/teach/exercises/exercises.ts";
@@ -24,6 +23,7 @@ import {
   sharedChromium,
   WITHOUT_CHROMIUM,
 } from "../../support/browser.ts";
+import { test } from "../../temporary.ts";
 import { OTHER_ANSWERS } from "../exercises/answers.ts";
 import { benchOf, check, press, write } from "./bench-actions.ts";
 import { PAGE_URL } from "./shown-page.ts";
@@ -204,9 +204,9 @@ describe.skipIf(CHROMIUM === null)(`a new reader without a network${WITHOUT_CHRO
     expect(await check(page.locator(".workbench"))).toBe("violated");
   });
 
-  test("loads each part of a site only when it is needed, and says if one is missing", async () => {
-    const folder = mkdtempSync(join(tmpdir(), "lockstep-site-"));
-    onTestFinished(() => rmSync(folder, { recursive: true }));
+  test("loads each part of a site only when it is needed, and says if one is missing", async ({
+    folder,
+  }) => {
     expect((await lockstepAgain(["explore", "--out", folder])).exitCode).toBe(0);
     expect(readdirSync(folder)).toContain("lockstep-part-checker.js");
     const page = await visit(pathToFileURL(join(folder, "index.html")).href);
@@ -229,9 +229,9 @@ describe.skipIf(CHROMIUM === null)(`a new reader without a network${WITHOUT_CHRO
     faults = faults.filter((fault) => !/lockstep-part-checker|ERR_FILE_NOT_FOUND/.test(fault));
   });
 
-  test("finds lockstep.mjs on the lab's page of a site, but not in a single page", async () => {
-    const folder = mkdtempSync(join(tmpdir(), "lockstep-site-"));
-    onTestFinished(() => rmSync(folder, { recursive: true }));
+  test("finds lockstep.mjs on the lab's page of a site, but not in a single page", async ({
+    folder,
+  }) => {
     await lockstepAgain(["explore", "--out", folder]);
     const page = await visit(`${pathToFileURL(join(folder, "index.html"))}#manual=docs/teach.md`);
     const link = page.getByRole("link", { name: "Download lockstep.mjs" });

@@ -1,12 +1,10 @@
 /** The explorer's page in Chromium, for the tests of one file. */
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { Page } from "playwright-core";
 import { afterAll, afterEach, beforeAll, expect } from "vitest";
 import { PAGE } from "../../../tools/build/page.ts";
 import { faultsOf, sharedChromium } from "../../support/browser.ts";
+import { makeTemporaryFolder } from "../../temporary.ts";
 
 export interface ShownPage {
   /** A folder for what a test writes; it is removed at the end. */
@@ -39,7 +37,7 @@ function resetAndShow(hash: string): void {
  * @param prepare is called with the shared tab after it has loaded
  */
 export function shownPage(prepare: (page: Page) => Promise<void> = async () => {}): ShownPage {
-  let folder = "";
+  const folder = makeTemporaryFolder();
   let shared: Page;
   const own: Page[] = [];
   const faults: (readonly string[])[] = [];
@@ -54,7 +52,6 @@ export function shownPage(prepare: (page: Page) => Promise<void> = async () => {
     return page;
   };
   beforeAll(async () => {
-    folder = mkdtempSync(join(tmpdir(), "lockstep-page-"));
     shared = await load(PAGE_URL);
     await prepare(shared);
   });
@@ -64,7 +61,6 @@ export function shownPage(prepare: (page: Page) => Promise<void> = async () => {
   });
   afterAll(async () => {
     await shared.close();
-    rmSync(folder, { recursive: true });
   });
   return {
     get folder() {

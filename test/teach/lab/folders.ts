@@ -1,12 +1,12 @@
 /** Folders of the lab for tests, in a temporary folder that goes with the test file. */
 import { spawnSync } from "node:child_process";
-import { cpSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { cpSync, symlinkSync, writeFileSync } from "node:fs";
 import { extname, join } from "node:path";
-import { afterAll, expect } from "vitest";
+import { expect } from "vitest";
 import { packageFolder } from "../../../src/support/environment.ts";
 import { LANGUAGES } from "../../../src/teach/lab/languages.ts";
 import { lockstepAgain } from "../../cli/program.ts";
+import { makeTemporaryFolder } from "../../temporary.ts";
 import { type Files, SOLUTIONS } from "./first-failure.ts";
 
 export const LONG = { timeout: 1_800_000 };
@@ -18,8 +18,7 @@ export const IS_HERE = {
 
 /** Call it once in a test file. */
 export function labFolders() {
-  const cwd = mkdtempSync(join(tmpdir(), "lockstep-lab-"));
-  afterAll(() => rmSync(cwd, { recursive: true, force: true }));
+  const cwd = makeTemporaryFolder();
   const lab = (...args: string[]) => lockstepAgain(["lab", ...args], { cwd });
   let count = 0;
   const solve = (language: keyof typeof LANGUAGES, folder: string) => {

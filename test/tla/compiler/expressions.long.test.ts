@@ -1,8 +1,7 @@
 import { execFile } from "node:child_process";
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { mkdtemp, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { expect, test } from "vitest";
+import { expect } from "vitest";
 import { parseConfiguration } from "../../../src/tla/compiler/configuration.ts";
 import { generate } from "../../../src/tla/compiler/generate.ts";
 import { readSpec } from "../../../src/tla/compiler/read.ts";
@@ -13,6 +12,7 @@ import { show } from "../../../src/tla/engine/show.ts";
 import { locateJava } from "../../../src/tla/setup/java.ts";
 import { locateTlc } from "../../../src/tla/setup/tlc.ts";
 import { chooseCount, SEED_OFFSET } from "../../sample.ts";
+import { test } from "../../temporary.ts";
 import { randomExpressions } from "./random-expressions.ts";
 
 /** TLC gets the failing expressions one at a time. */
@@ -123,52 +123,46 @@ async function runTlc(folder: string, lines: readonly string[]): Promise<string>
 
 test("random expressions have TLC's values, print as TLC prints them, and fail where TLC fails", {
   timeout: 1_800_000,
-}, async () => {
-  const folder = await mkdtemp(join(tmpdir(), "lockstep-expressions-"));
+}, async ({ folder }) => {
   const disagreements: unknown[] = [];
   const counts = { value: 0, error: 0, unsupported: 0 };
-  try {
-    for (let start = 0; start < COUNT; start += BATCH) {
-      const random = randomExpressions(SEED_OFFSET + start + 1, Math.min(BATCH, COUNT - start));
-      const expressions = start === 0 ? [...ODD, ...random] : random;
-      const outcomes = await evaluate(folder, expressions);
-      for (const { kind } of outcomes) counts[kind]++;
-      const lines = expressions.map((text, i) =>
-        outcomes[i]?.kind === "value"
-          ? `ASSUME PrintT(<<${i}, ToString(${text}), (${text}) = (${outcomes[i].text})>>)`
-          : "",
-      );
-      const printed = await runTlc(folder, lines);
-      const answers = new Map(
-        // TLC wraps long lines, but not inside a string.
-        [...printed.matchAll(/^<<\s?(\d+),\s+"(.*)",\s+(TRUE|FALSE)\s?>>$/gm)].map((match) => [
-          Number(match[1]),
-          { text: match[2]?.replaceAll("\\", "") ?? "", isEqual: match[3] === "TRUE" },
-        ]),
-      );
-      if (!printed.includes("Finished in")) throw new Error(`TLC did not finish:\n${printed}`);
-      outcomes.forEach((outcome, i) => {
-        if (outcome.kind !== "value") return;
-        const tlc = answers.get(i);
-        // TLC orders strings by when it first saw them, so sets of strings may print in another
-        // order.
-        const isSame =
-          tlc?.isEqual &&
-          (outcome.text.includes('"') ||
-            withoutIntervals(tlc.text) === withoutIntervals(outcome.text));
-        if (!isSame) disagreements.push({ expression: expressions[i], outcome, tlc });
-      });
-      const failing = expressions.filter((_, i) => outcomes[i]?.kind === "error");
-      const odd = failing.filter((text) => ODD.includes(text)).length;
-      const asked = odd + Math.ceil((ERRORS * BATCH) / COUNT);
-      for (const text of failing.slice(0, asked)) {
-        const tlc = await runTlc(folder, [`ASSUME PrintT(ToString(${text}))`]);
-        if (!tlc.includes("Error:"))
-          disagreements.push({ expression: text, outcome: "error", tlc });
-      }
+  for (let start = 0; start < COUNT; start += BATCH) {
+    const random = randomExpressions(SEED_OFFSET + start + 1, Math.min(BATCH, COUNT - start));
+    const expressions = start === 0 ? [...ODD, ...random] : random;
+    const outcomes = await evaluate(folder, expressions);
+    for (const { kind } of outcomes) counts[kind]++;
+    const lines = expressions.map((text, i) =>
+      outcomes[i]?.kind === "value"
+        ? `ASSUME PrintT(<<${i}, ToString(${text}), (${text}) = (${outcomes[i].text})>>)`
+        : "",
+    );
+    const printed = await runTlc(folder, lines);
+    const answers = new Map(
+      // TLC wraps long lines, but not inside a string.
+      [...printed.matchAll(/^<<\s?(\d+),\s+"(.*)",\s+(TRUE|FALSE)\s?>>$/gm)].map((match) => [
+        Number(match[1]),
+        { text: match[2]?.replaceAll("\\", "") ?? "", isEqual: match[3] === "TRUE" },
+      ]),
+    );
+    if (!printed.includes("Finished in")) throw new Error(`TLC did not finish:\n${printed}`);
+    outcomes.forEach((outcome, i) => {
+      if (outcome.kind !== "value") return;
+      const tlc = answers.get(i);
+      // TLC orders strings by when it first saw them, so sets of strings may print in another
+      // order.
+      const isSame =
+        tlc?.isEqual &&
+        (outcome.text.includes('"') ||
+          withoutIntervals(tlc.text) === withoutIntervals(outcome.text));
+      if (!isSame) disagreements.push({ expression: expressions[i], outcome, tlc });
+    });
+    const failing = expressions.filter((_, i) => outcomes[i]?.kind === "error");
+    const odd = failing.filter((text) => ODD.includes(text)).length;
+    const asked = odd + Math.ceil((ERRORS * BATCH) / COUNT);
+    for (const text of failing.slice(0, asked)) {
+      const tlc = await runTlc(folder, [`ASSUME PrintT(ToString(${text}))`]);
+      if (!tlc.includes("Error:")) disagreements.push({ expression: text, outcome: "error", tlc });
     }
-  } finally {
-    await rm(folder, { recursive: true, force: true });
   }
   expect(disagreements).toEqual([]);
   expect(counts.value).toBeGreaterThan(COUNT * 0.7);

@@ -1,21 +1,17 @@
 /** The long cases of checkpoints.test.ts. */
 import { spawn } from "node:child_process";
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { beforeEach, expect, test } from "vitest";
 import { latestCheckpoint } from "../../../src/tla/model-check/checkpoints.ts";
 import { locateJava } from "../../../src/tla/setup/java.ts";
 import { lockstep, MAIN, ROOT } from "../../cli/program.ts";
+import { makeTemporaryFolder } from "../../temporary.ts";
 
 let folder: string;
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "lockstep-checkpoints-"));
-});
-
-afterEach(() => {
-  rmSync(folder, { recursive: true, force: true });
+  folder = makeTemporaryFolder();
 });
 
 /** The home of a Java whose TLC takes one minute between checkpoints for one second. */

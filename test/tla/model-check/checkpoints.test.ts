@@ -1,7 +1,6 @@
-import { mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { beforeEach, expect, test } from "vitest";
 import {
   digestModel,
   latestCheckpoint,
@@ -13,15 +12,12 @@ import { folderOf, readManifest } from "../../../src/tla/model-check/manifest.ts
 import type { TlcReport } from "../../../src/tla/model-check/tlc-report.ts";
 import { verdictOnModel } from "../../../src/tla/model-check/verdict.ts";
 import { lockstepAgain } from "../../cli/program.ts";
+import { makeTemporaryFolder } from "../../temporary.ts";
 
 let folder: string;
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "lockstep-checkpoints-"));
-});
-
-afterEach(() => {
-  rmSync(folder, { recursive: true, force: true });
+  folder = makeTemporaryFolder();
 });
 
 function save(run: string, seconds: number): void {

@@ -1,7 +1,6 @@
-import { cp, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { cp, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { beforeAll, describe, expect, test } from "vitest";
 import { packageFolder } from "../../../src/support/environment.ts";
 import { checkModel, locateModelChecker } from "../../../src/tla/model-check/check-model.ts";
 import { exploreModel } from "../../../src/tla/model-check/compiled/explore-model.ts";
@@ -10,6 +9,7 @@ import { type Model, readManifest } from "../../../src/tla/model-check/manifest.
 import { specFile, specFolders } from "../../../src/tla/setup/spec-folders.ts";
 import { isLong, sampled, thinned } from "../../sample.ts";
 import { TLC_MILLISECONDS } from "../../spec/checker.ts";
+import { makeTemporaryFolder } from "../../temporary.ts";
 import { compare, sanyOf, warmSanyOf } from "../parser/against-sany.ts";
 
 const models = readManifest();
@@ -47,12 +47,10 @@ describe("our parser on the models", async () => {
   });
 
   describe("when a module has changed", () => {
-    let copy = "";
+    const copy = makeTemporaryFolder();
     beforeAll(async () => {
-      copy = await mkdtemp(join(tmpdir(), "lockstep-models-"));
       await cp(join(packageFolder(), "spec"), join(copy, "spec"), { recursive: true });
     });
-    afterAll(() => rm(copy, { recursive: true, force: true }));
 
     test("SANY parses only the modules that depend on a label", async () => {
       const file = join(copy, "spec", "RaftReads.tla");

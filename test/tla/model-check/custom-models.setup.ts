@@ -1,8 +1,8 @@
 /** What custom-models.costly.test.ts and its long cases share. */
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, beforeAll } from "vitest";
+import { beforeAll } from "vitest";
+import { makeTemporaryFolder } from "../../temporary.ts";
 import { runHere } from "./run-here.ts";
 
 /** Two jugs of 5 and 3 litres; the invariant is that none ever holds 4. */
@@ -77,14 +77,11 @@ const FILES: Readonly<Record<string, string>> = {
   "Unknown.cfg": "INIT Init\nNEXT Init\n",
 };
 
-export let folder = "";
+export const folder = makeTemporaryFolder();
 
 beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), "lockstep-custom-"));
   for (const [name, text] of Object.entries(FILES)) writeFileSync(join(folder, name), text);
 });
-
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 export const model = (...words: readonly string[]): ReturnType<typeof runHere> =>
   runHere(folder, words);

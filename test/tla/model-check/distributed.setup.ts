@@ -8,7 +8,6 @@ import {
   rmSync,
   writeFileSync,
 } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll } from "vitest";
 import {
@@ -19,6 +18,7 @@ import {
 } from "../../../src/tla/model-check/distributed.ts";
 import type { Model } from "../../../src/tla/model-check/manifest.ts";
 import { findChecker } from "../../spec/checker.ts";
+import { makeTemporaryFolder } from "../../temporary.ts";
 
 // Three counters, which end where all are full. The constant says where: with 7, at 512 states.
 const COUNTERS = `
@@ -46,7 +46,7 @@ export const checker = await findChecker();
 export let folder: string;
 
 beforeAll(() => {
-  folder = join(mkdtempSync(join(tmpdir(), "lockstep-distributed-test-")), "models");
+  folder = join(makeTemporaryFolder(), "models");
   mkdirSync(folder);
   writeFileSync(join(folder, "MCCounters.tla"), COUNTERS);
   for (const [name, text] of Object.entries(CONFIGS)) writeConfig(name, text, 7);

@@ -1,16 +1,15 @@
 /** A user's own modules: their names, and their encoding. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { parseConfiguration } from "../../../src/tla/compiler/configuration.ts";
 import { findUnchecked } from "../../../src/tla/edits/unchecked.ts";
 import { describeModel } from "../../../src/tla/model-check/describe-model.ts";
 import { readModules } from "../../../src/tla/setup/read-modules.ts";
 import { specFolders } from "../../../src/tla/setup/spec-folders.ts";
+import { makeTemporaryFolder } from "../../temporary.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "lockstep-own-files-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = makeTemporaryFolder();
 
 function check(module: string, text: string, specification: string) {
   writeFileSync(join(folder, `${module}.tla`), text);

@@ -1,8 +1,7 @@
 /** What `lockstep model` says of a result that was not expected, and when it says so. */
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { cpSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { modelCommand } from "../../../src/cli/model/model.ts";
 import { verdictText } from "../../../src/cli/model/text.ts";
 import { checkModel, locateModelChecker } from "../../../src/tla/model-check/check-model.ts";
@@ -11,9 +10,9 @@ import { ModelCompiler } from "../../../src/tla/model-check/compiled/spec-of-mod
 import { type Model, readManifest } from "../../../src/tla/model-check/manifest.ts";
 import { specFile } from "../../../src/tla/setup/spec-folders.ts";
 import { runWithStreams } from "../../support/run-with-streams.ts";
+import { makeTemporaryFolder } from "../../temporary.ts";
 
-const scratch = mkdtempSync(join(tmpdir(), "lockstep-reports-"));
-afterAll(() => rmSync(scratch, { recursive: true }));
+const scratch = makeTemporaryFolder();
 
 const QUIET = { stdout: () => undefined, stderr: () => undefined, env: process.env, color: false };
 const findModel = (name: string) => readManifest().find((each) => each.name === name) as Model;

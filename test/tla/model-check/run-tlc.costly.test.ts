@@ -1,5 +1,4 @@
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import {
@@ -11,6 +10,7 @@ import type { Model } from "../../../src/tla/model-check/manifest.ts";
 import type { ModelVerdict } from "../../../src/tla/model-check/verdict.ts";
 import { TlcPool } from "../../../src/tla/setup/tlc-pool.ts";
 import { isLong } from "../../sample.ts";
+import { makeTemporaryFolder } from "../../temporary.ts";
 
 // A counter from 0 to 3 that may be reset once: 5 states in all.
 const COUNTER = `
@@ -61,7 +61,7 @@ let pool: TlcPool;
 beforeAll(async () => {
   checker = await locateModelChecker(process.env);
   pool = new TlcPool(checker);
-  folder = join(mkdtempSync(join(tmpdir(), "lockstep-models-")), "models");
+  folder = join(makeTemporaryFolder(), "models");
   mkdirSync(folder);
   writeFileSync(join(folder, "MCCounter.tla"), COUNTER);
   for (const [name, text] of Object.entries(CONFIGS)) {

@@ -1,17 +1,16 @@
 /** What the text of a model of SafeRaft shows without a search. */
-import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { copyFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { parseConfiguration } from "../../../src/tla/compiler/configuration.ts";
 import { findCustomModel } from "../../../src/tla/model-check/custom/find-model.ts";
 import { adviseOnMiddleSets } from "../../../src/tla/model-check/custom/safe-raft.ts";
 import { describeModel } from "../../../src/tla/model-check/describe-model.ts";
 import { findUnusedOverrides } from "../../../src/tla/model-check/unused-overrides.ts";
 import { specFile, specFolders } from "../../../src/tla/setup/spec-folders.ts";
+import { makeTemporaryFolder } from "../../temporary.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "lockstep-reading-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = makeTemporaryFolder();
 
 function findProblems(text: string, settings: string): string {
   writeFileSync(join(folder, "M.tla"), `---- MODULE M ----\nEXTENDS SafeRaft\n${text}\n====`);

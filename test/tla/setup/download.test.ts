@@ -1,10 +1,10 @@
 import { createHash } from "node:crypto";
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterEach, describe, expect, test } from "vitest";
+import { afterEach, describe, expect } from "vitest";
 import { EnvironmentError } from "../../../src/support/environment-error.ts";
 import { type Download, download, saveVerified } from "../../../src/tla/setup/download.ts";
+import { test } from "../../temporary.ts";
 import { type Answer, type FileServer, serve } from "./file-server.ts";
 
 const BYTES = Buffer.from(Array.from({ length: 300_000 }, (_, index) => (index * 31) % 251));
@@ -71,18 +71,13 @@ describe("a download", () => {
   });
 });
 
-test("a file is saved only if its SHA-256 is correct", async () => {
-  const folder = mkdtempSync(join(tmpdir(), "lockstep-download-"));
+test("a file is saved only if its SHA-256 is correct", async ({ folder }) => {
   const target = { from: "http://here", file: join(folder, "file.jar"), sha256: SHA256 };
-  try {
-    await expect(saveVerified(BYTES.subarray(1), target)).rejects.toThrow(
-      /SHA-256 is [0-9a-f]{64}, not /,
-    );
-    expect(readdirSync(folder)).toEqual([]);
-    await saveVerified(BYTES, target);
-    expect(readdirSync(folder)).toEqual(["file.jar"]);
-    expect(readFileSync(target.file).equals(BYTES)).toBe(true);
-  } finally {
-    rmSync(folder, { recursive: true });
-  }
+  await expect(saveVerified(BYTES.subarray(1), target)).rejects.toThrow(
+    /SHA-256 is [0-9a-f]{64}, not /,
+  );
+  expect(readdirSync(folder)).toEqual([]);
+  await saveVerified(BYTES, target);
+  expect(readdirSync(folder)).toEqual(["file.jar"]);
+  expect(readFileSync(target.file).equals(BYTES)).toBe(true);
 });

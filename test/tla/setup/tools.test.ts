@@ -1,15 +1,6 @@
-import {
-  chmodSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from "node:fs";
-import { tmpdir } from "node:os";
+import { chmodSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
-import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { beforeEach, describe, expect, test } from "vitest";
 import { cacheFolder, findProgram, packageFolder } from "../../../src/support/environment.ts";
 import { EnvironmentError } from "../../../src/support/environment-error.ts";
 import { digestFile } from "../../../src/tla/setup/download.ts";
@@ -18,16 +9,13 @@ import { invocationOf } from "../../../src/tla/setup/registries.ts";
 import { startTlc } from "../../../src/tla/setup/start-tlc.ts";
 import { findTlc, locateJava, locateTlc, TLC } from "../../../src/tla/setup/tlc.ts";
 import { hasJava } from "../../support/java.ts";
+import { makeTemporaryFolder } from "../../temporary.ts";
 import { serve } from "./file-server.ts";
 
 let folder: string;
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "lockstep-setup-"));
-});
-
-afterEach(() => {
-  rmSync(folder, { recursive: true, force: true });
+  folder = makeTemporaryFolder();
 });
 
 /** A program of the PATH that does what the shell lines say. */

@@ -1,9 +1,9 @@
 /** A guess never accuses. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { checkTraces } from "../../../src/check.ts";
+import { makeTemporaryFolder } from "../../temporary.ts";
 import type { Line } from "../damage/correct-runs.ts";
 import { append, linesOf } from "../handlers/lines.ts";
 import { findVerdict } from "../rates/verdict.ts";
@@ -11,8 +11,7 @@ import { check } from "../reports/run-check.ts";
 
 const SAMPLES = join(import.meta.dirname, "samples");
 
-const folder = mkdtempSync(join(tmpdir(), "lockstep-guesses-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = makeTemporaryFolder();
 
 const read = (name: string): Line[] => linesOf(join(SAMPLES, `${name}.ndjson`));
 function save(name: string, lines: readonly Line[]): string {

@@ -2,14 +2,14 @@
  * `--allow RULE`: the rule is counted, the check continues, and every report warns about the proof.
  */
 
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { HandlerChecker } from "../../../src/check.ts";
 import { fieldsOf } from "../../../trace-check/read/files/fields.ts";
 import { EXPLAINED_RULES } from "../../../trace-check/report/explain/rules/index.ts";
 import { allowableRules } from "../../../trace-check/search/calls/allowable.ts";
+import { makeTemporaryFolder } from "../../temporary.ts";
 import { checkTraces } from "../assuming.ts";
 import { UNSAFE } from "../clients/cases.ts";
 import { check } from "../reports/run-check.ts";
@@ -22,8 +22,7 @@ const samplesIn = (folder: string) =>
 
 /** Two of four servers commit. Elections need three, so this is safe. */
 const HALF = sample("variants/17-even-cluster-quorum.safe.ndjson");
-const folder = mkdtempSync(join(tmpdir(), "lockstep-allow-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = makeTemporaryFolder();
 
 test.each(["IsMajority", "MayCommit"])("%s is counted, and the check continues", async (rule) => {
   expect(

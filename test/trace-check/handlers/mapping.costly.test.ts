@@ -1,12 +1,12 @@
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { forgetRule } from "../../../src/fuzz/moves/forgotten-rules.ts";
 import { parseTrace } from "../../../src/trace/reader.ts";
 import { checkLoadedTrace } from "../../../trace-check/search/steps/watch.ts";
 import { sampled } from "../../sample.ts";
+import { makeTemporaryFolder } from "../../temporary.ts";
 import { checkTraces } from "../assuming.ts";
 import { record } from "../record.ts";
 import { byHandler } from "./by-handler.ts";
@@ -123,8 +123,7 @@ test("a response may have the fields of the other outcome, as structures in Go d
 const PYTHON = spawnSync("python3", ["--version"]).status === 0 ? "python3" : null;
 
 describe.skipIf(PYTHON === null)("a Raft in Python, with one line in its loop", () => {
-  const folder = mkdtempSync(join(tmpdir(), "lockstep-python-"));
-  afterAll(() => rmSync(folder, { recursive: true, force: true }));
+  const folder = makeTemporaryFolder();
 
   function run(seed: number, bug: string): string {
     const file = join(folder, `${seed}-${bug}.ndjson`);

@@ -1,17 +1,16 @@
 /** `--late-start` reaches the threads and the journal. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { inThreads } from "../../../trace-check/run/threads.ts";
+import { makeTemporaryFolder } from "../../temporary.ts";
 import { check } from "../reports/run-check.ts";
 
 const EXAMPLES = ["wire-begins-late", "begins-late"].map((name) =>
   join(import.meta.dirname, `../../../docs/examples/${name}.ndjson`),
 );
 
-const folder = mkdtempSync(join(tmpdir(), "lockstep-late-"));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = makeTemporaryFolder();
 
 test("a thread assumes a past only with the option, and reports it", async () => {
   // Only large files get threads.

@@ -3,11 +3,11 @@
  * certified.
  */
 
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import { MAX_CLOSED } from "../../../trace-check/violations/invariants/recent.ts";
+import { makeTemporaryFolder } from "../../temporary.ts";
 import { checkTraces } from "../assuming.ts";
 import { written } from "../clients/cases.ts";
 import type { ScriptedRun } from "../clients/scripted-run.ts";
@@ -211,8 +211,7 @@ test.each([
   ["a\ud83db", "utf16le", "not valid UTF-16"],
 ] as const)("a pass says that it could not read all of %j", async (command, encoding, note) => {
   const text = committed("C").lines.map((line) => `${JSON.stringify(line)}\n`);
-  const folder = mkdtempSync(join(tmpdir(), "lockstep-exact-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = makeTemporaryFolder();
   const notesOf = async (own: string) => {
     const file = join(folder, "trace.ndjson");
     writeFileSync(file, `\uFEFF${text.join("").replaceAll('"C"', `"${own}"`)}`, encoding);

@@ -1,18 +1,17 @@
 /** What the check does not read, or cannot know at the start of a trace. */
 import { createHash } from "node:crypto";
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { constants, gunzipSync, gzipSync } from "node:zlib";
-import { afterAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { checkTraces } from "../../../src/check.ts";
 import { bytesOf } from "../../../trace-check/read/files/bytes.ts";
 import { Notices } from "../../../trace-check/read/files/notices.ts";
+import { makeTemporaryFolder } from "../../temporary.ts";
 import { written } from "../clients/cases.ts";
 import { HEADER, standingOf } from "../handlers/lines.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "lockstep-unread-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = makeTemporaryFolder();
 
 const textOf = (lines: readonly object[]) => lines.map((it) => `${JSON.stringify(it)}\n`).join("");
 

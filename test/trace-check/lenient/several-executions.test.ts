@@ -1,14 +1,13 @@
 /** Files to which several executions were written, one after the other. */
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { traceText } from "../../../src/trace/writer.ts";
+import { makeTemporaryFolder } from "../../temporary.ts";
 import { byHandler } from "../handlers/by-handler.ts";
 import { check, divergingTrace, valid } from "../reports/run-check.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "lockstep-executions-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = makeTemporaryFolder();
 
 async function reportOf(files: Readonly<Record<string, string>>, ...args: readonly string[]) {
   const paths = Object.entries(files).map(([name, text]) => {

@@ -1,18 +1,17 @@
 /** Traces as people log and save them. They are read as intended, or rejected with a remedy. */
 
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { constants, gzipSync } from "node:zlib";
-import { afterAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { FORMATS } from "../../../src/cli/check/arguments.ts";
 import { traceText } from "../../../src/trace/writer.ts";
+import { makeTemporaryFolder } from "../../temporary.ts";
 import { byHandler } from "../handlers/by-handler.ts";
 import { check, divergingTrace, valid } from "../reports/run-check.ts";
 
 const TRACES = join(import.meta.dirname, "samples");
-const folder = mkdtempSync(join(tmpdir(), "lockstep-lenient-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = makeTemporaryFolder();
 
 function save(name: string, content: string | Uint8Array): string {
   const file = join(folder, name);

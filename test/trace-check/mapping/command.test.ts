@@ -1,14 +1,13 @@
 /** `--write-mapping`, `--mapping` and `--canonical`, as a user runs them. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { checkTraces } from "../../../src/check.ts";
+import { makeTemporaryFolder } from "../../temporary.ts";
 import { committed, filesOf, HEADER, leading } from "../handlers/lines.ts";
 import { check } from "../reports/run-check.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "lockstep-mapping-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = makeTemporaryFolder();
 
 function write(name: string, content: string | Uint8Array): string {
   writeFileSync(join(folder, name), content);

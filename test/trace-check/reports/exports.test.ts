@@ -1,17 +1,12 @@
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { SHIVIZ_EVENT, SHIVIZ_EXECUTION } from "../../../trace-check/index.ts";
 import { readDocument } from "../../docs/documents.ts";
+import { makeTemporaryFolder } from "../../temporary.ts";
 import { record } from "../record.ts";
 import { check, divergingTrace, valid, write } from "./run-check.ts";
 
-let folder = "";
-beforeAll(async () => {
-  folder = await mkdtemp(join(tmpdir(), "lockstep-exports-"));
-});
-afterAll(() => rm(folder, { recursive: true, force: true }));
+const folder = makeTemporaryFolder();
 
 type Clock = Readonly<Record<string, number>>;
 

@@ -1,16 +1,14 @@
 /** Annotations as GitHub shows them: ten of a step, each up to 4,096 characters. */
-import { mkdir, mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { beforeAll, expect, test } from "vitest";
+import { makeTemporaryFolder } from "../../temporary.ts";
 import { check, divergingTrace, valid, write } from "./run-check.ts";
 
-let folder = "";
+const folder = makeTemporaryFolder();
 beforeAll(async () => {
-  folder = await mkdtemp(join(tmpdir(), "lockstep-github-"));
   await mkdir(join(folder, ".git"));
 });
-afterAll(() => rm(folder, { recursive: true, force: true }));
 
 test("the most informative come first, and the last counts the others", async () => {
   const trace = await divergingTrace();

@@ -1,5 +1,4 @@
-import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { Browser, Page } from "playwright-core";
@@ -17,13 +16,13 @@ import {
   launchChromium,
   WITHOUT_CHROMIUM,
 } from "../../support/browser.ts";
+import { makeTemporaryFolder } from "../../temporary.ts";
 import { check, divergingTrace, valid, write } from "./run-check.ts";
 
-let folder = "";
+const folder = makeTemporaryFolder();
 let failing = "";
 let passing = "";
 beforeAll(async () => {
-  folder = await mkdtemp(join(tmpdir(), "lockstep-html-"));
   const traces = join(folder, "traces");
   const trace = await divergingTrace();
   await write(join(traces, "bad.ndjson"), trace, { replay: "echo <b>'bold'</b> & \"more\"" });
@@ -43,7 +42,6 @@ beforeAll(async () => {
   );
   await check("--report", `html=${passing}`, join(traces, "good.ndjson"));
 });
-afterAll(() => rm(folder, { recursive: true, force: true }));
 
 describe("lockstep check --report html=FILE", () => {
   test("needs nothing else: no script, no address, nothing to load", async () => {

@@ -1,11 +1,11 @@
 import { readFileSync } from "node:fs";
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { Ajv2020 } from "ajv/dist/2020.js";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { fieldsOf } from "../../../trace-check/read/files/fields.ts";
 import { REPORT_VERSION } from "../../../trace-check/report/formats/text.ts";
+import { makeTemporaryFolder } from "../../temporary.ts";
 import { check, divergingTrace, valid, write } from "./run-check.ts";
 
 const schema = JSON.parse(
@@ -19,11 +19,7 @@ const ajv = new Ajv2020({
 });
 const isReport = ajv.compile(schema);
 
-let folder = "";
-beforeAll(async () => {
-  folder = await mkdtemp(join(tmpdir(), "lockstep-json-"));
-});
-afterAll(() => rm(folder, { recursive: true, force: true }));
+const folder = makeTemporaryFolder();
 
 function report(text: string) {
   const parsed = JSON.parse(text);

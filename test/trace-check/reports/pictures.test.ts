@@ -1,15 +1,14 @@
 /** What the picture and the table of a report say about each server. */
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import type { TraceHeader } from "../../../src/trace/format.ts";
 import { timelineOf } from "../../../trace-check/report/formats/timeline.ts";
+import { makeTemporaryFolder } from "../../temporary.ts";
 import { append, committed, HEADER, leading } from "../handlers/lines.ts";
 import { check } from "./run-check.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "lockstep-pictures-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = makeTemporaryFolder();
 
 async function htmlOf(calls: readonly object[]): Promise<string> {
   const file = join(folder, "calls.ndjson");

@@ -1,18 +1,14 @@
 import { readFileSync } from "node:fs";
-import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
+import { mkdir, writeFile } from "node:fs/promises";
 import { createRequire } from "node:module";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Ajv } from "ajv";
 import type { Log } from "sarif";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
+import { makeTemporaryFolder } from "../../temporary.ts";
 import { check, divergingTrace, valid, write } from "./run-check.ts";
 
-let folder = "";
-beforeAll(async () => {
-  folder = await mkdtemp(join(tmpdir(), "lockstep-sarif-"));
-});
-afterAll(() => rm(folder, { recursive: true, force: true }));
+const folder = makeTemporaryFolder();
 
 /**
  * The schema of SARIF 2.1.0, from Microsoft's matchers. It uses draft 4 of JSON Schema. Only the

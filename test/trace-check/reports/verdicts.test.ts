@@ -1,8 +1,7 @@
 /** PASSED, UNCERTIFIED and NO VERDICT, in each report. */
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { checkTraces } from "../../../src/check.ts";
 import {
   type CheckResult,
@@ -12,11 +11,11 @@ import {
   Tally,
   textReport,
 } from "../../../trace-check/index.ts";
+import { makeTemporaryFolder } from "../../temporary.ts";
 import { committed, HEADER, leading } from "../handlers/lines.ts";
 import { check, valid, write } from "./run-check.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "lockstep-verdicts-"));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = makeTemporaryFolder();
 
 function saved(name: string, calls: readonly object[]): string {
   const lines = [HEADER, ...calls].map((line) => `${JSON.stringify(line)}\n`);

@@ -1,8 +1,7 @@
 /** The traces of a small test suite. */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { onTestFinished } from "vitest";
+import { makeTemporaryFolder } from "../../temporary.ts";
 import { EMPTY, entry, Script } from "../wire/script.ts";
 
 export const good = () =>
@@ -30,8 +29,7 @@ export const toText = ({ lines }: { lines: readonly unknown[] }) =>
 
 /** A folder with these files, which is removed when the test ends. */
 export function saveFiles(files: Record<string, Script | string | Uint8Array>): string {
-  const folder = mkdtempSync(join(tmpdir(), "lockstep-suite-"));
-  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+  const folder = makeTemporaryFolder();
   for (const [name, content] of Object.entries(files)) {
     mkdirSync(dirname(join(folder, name)), { recursive: true });
     writeFileSync(join(folder, name), content instanceof Script ? toText(content) : content);
