@@ -22,21 +22,33 @@ export async function followGuide(clone: Clone, titles: readonly string[]) {
   const text = titles.map(readSection).join("");
   const results = [];
   for (const [, kind, block = ""] of text.matchAll(/^```(diff|console)\n(.*?)\n```$/gms)) {
-    if (kind === "diff") applyDiff(clone, block.split("\n"));
+    if (kind === "diff") for (const edit of readDiff(block.split("\n"))) clone.edit(...edit);
     else results.push(await runBlock(clone, block.split("\n")));
   }
   return results;
 }
 
-function applyDiff({ edit }: Clone, [header = "", ...lines]: readonly string[]): void {
-  for (const hunk of lines.join("\n").split("\n@@\n")) {
-    const without = (sign: string) =>
-      hunk
-        .split("\n")
-        .flatMap((line) => (line.startsWith(sign) ? [] : line.slice(1)))
-        .join("\n");
-    edit(header.replace("--- ", ""), without("+"), without("-"));
-  }
+/** The edits of all diffs in these sections. */
+export function listEdits(titles: readonly string[]) {
+  const diffs = titles
+    .map(readSection)
+    .join("")
+    .matchAll(/^```diff\n(.*?)\n```$/gms);
+  return [...diffs].flatMap(([, block = ""]) => readDiff(block.split("\n")));
+}
+
+function readDiff([header = "", ...lines]: readonly string[]) {
+  return lines
+    .join("\n")
+    .split("\n@@\n")
+    .map((hunk) => {
+      const without = (sign: string) =>
+        hunk
+          .split("\n")
+          .flatMap((line) => (line.startsWith(sign) ? [] : line.slice(1)))
+          .join("\n");
+      return [header.replace("--- ", ""), without("+"), without("-")] as const;
+    });
 }
 
 /** Runs the command of a block, which must print each piece that the block shows. */

@@ -3,6 +3,7 @@ import { expect, test } from "vitest";
 import { reviewEdits } from "../../src/cli/model/review-edits.ts";
 import { acceptEdits } from "../../src/tla/edits/accepted.ts";
 import { useCopiedClone } from "../tools/copied-clone.ts";
+import { addPing, FIELD, NEGATIVE_HINT, NO_VOTE_IS_GRANTED } from "./safe-ideas.edits.ts";
 import { SAFE_IDEAS } from "./safe-ideas.ts";
 
 const { edit, locate, lockstep } = useCopiedClone();
@@ -36,14 +37,6 @@ test.each(Object.entries(SAFE_IDEAS))("%s", SLOW, async (_, idea) => {
   expect(await expectExit(prove, 1)).toMatch(new RegExp(`What differs:.*${idea.named}`, "s"));
 });
 
-const tla = String.raw;
-const FIELD = [
-  "spec/Raft.tla",
-  "ELSE m.prevLogIndex",
-  tla`ELSE m.hint \in Nat /\ m.prevLogIndex`,
-] as const;
-const REJECTION = "prevLogIndex |-> m.prevLogIndex,";
-
 test("the proof names a message that lacks a declared field", SLOW, async () => {
   edit(...FIELD);
 
@@ -54,7 +47,7 @@ test("the proof names a message that lacks a declared field", SLOW, async () => 
 
 test("a new field must have its declared type", SLOW, async () => {
   edit(...FIELD);
-  edit("spec/Raft.tla", REJECTION, "$& hint |-> m.prevLogIndex - 1,");
+  edit(...NEGATIVE_HINT);
 
   expect(
     await expectExit("prove Raft --attempts 1 --only MessageTypes:HandleAppendEntriesRequest", 1),
@@ -68,25 +61,14 @@ test.each([
   "a new type of message in Raft.tla with the number %s exits with %i",
   SLOW,
   async (number, code) => {
-    const action = tla`SendPing(s, p) == role[s] = Leader /\ Send({[type |-> Ping, from |-> s, to |-> p, term |-> currentTerm[s], n |-> ${number}]}) /\ UNCHANGED <<persistentVars, volatileVars, historyVars>>`;
-    edit("spec/Raft.tla", "persistentVars ==", 'Ping == "Ping"\n$&');
-    edit(
-      "spec/Raft.tla",
-      "[] m.type = RequestVoteResponse",
-      `${tla`[] m.type = Ping -> m.n \in Nat`}\n       $&`,
-    );
-    edit(
-      "spec/Raft.tla",
-      /^Next ==\n.*/m,
-      `${action}\n$&\n${tla`  \/ \E s \in Server : \E p \in Peers(s) : SendPing(s, p)`}`,
-    );
+    for (const each of addPing(number)) edit(...each);
 
     await expectExit("prove Raft --attempts 1 --only :Send$|^TypeOK", code);
   },
 );
 
 test("npm start fails where only the full types are violated", SLOW, async () => {
-  edit("spec/RaftTyping.tla", "voteGranted : BOOLEAN", "voteGranted : {FALSE}");
+  edit(...NO_VOTE_IS_GRANTED);
 
   expect(await expectExit("start --runs 20", 1)).toMatch(/Plain: .*TypeInvariant/);
 });

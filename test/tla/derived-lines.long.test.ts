@@ -11,22 +11,23 @@ import { readModules } from "../../src/tla/setup/read-modules.ts";
 import { specFolders } from "../../src/tla/setup/spec-folders.ts";
 import { findSpecEdits } from "../../tools/spec-generator/targets.ts";
 import { requireAssigned } from "../../tools/spec-generator/unassigned.ts";
-import { type Edit, SAFE_IDEAS } from "../spec/safe-ideas.ts";
+import type { Edit } from "../spec/safe-ideas.ts";
+import {
+  DROPPED_FIELD,
+  FIELD,
+  FURTHER_GUARD,
+  MARKED_GUARD,
+  MESSAGE,
+  OWN_VALUE,
+  READING_RULE,
+  replaceCall,
+  UNMARKED_CALL,
+  VALUE_IN_CALLER,
+  VARIABLE,
+} from "./derived-lines.edits.ts";
 
 const tla = String.raw;
-const RAFT = "spec/Raft.tla";
 const [SPEC = ""] = specFolders();
-
-const editsOf = (kind: string) =>
-  Object.entries(SAFE_IDEAS)
-    .flatMap(([name, { edits }]) => (name.startsWith(kind) ? edits : []))
-    .filter(([file]) => file.startsWith("spec/"));
-const VARIABLE = editsOf("a variable");
-const MESSAGE = editsOf("a type of message");
-const FIELD: Edit[] = [
-  [RAFT, "ELSE m.prevLogIndex", tla`ELSE m.isBusy \in BOOLEAN /\ m.prevLogIndex`],
-  [RAFT, "prevLogIndex |-> m.prevLogIndex,", "$& isBusy |-> TRUE,"],
-];
 
 /** A copy of spec/ with these edits, and with the lines that follow. */
 async function derive(edits: readonly Edit[]) {
@@ -62,15 +63,11 @@ test("a stale snapshot gets the new field of a rejection, unless the user has wr
   const { linesOf, read } = await derive(FIELD);
   expect(linesOf("RaftSnapshots")).toEqual(["isBusy |-> FALSE,"]);
   expect(read("RaftSnapshots")).toMatch(/isBusy[^\]]*success +\|-> FALSE/);
-
-  const own: Edit = ["spec/RaftSnapshots.tla", "|-> FALSE,", "$& isBusy |-> TRUE,"];
-  expect((await derive([...FIELD, own])).linesOf("RaftSnapshots")).toEqual([]);
+  expect((await derive([...FIELD, OWN_VALUE])).linesOf("RaftSnapshots")).toEqual([]);
 });
 
 test("a field that an edit drops from a snapshot's response stays dropped", async () => {
-  const dropped: Edit = ["spec/RaftSnapshots.tla", "prevLogIndex |-> m.lastIncludedIndex,", ""];
-
-  expect((await derive([dropped])).linesOf("RaftSnapshots")).toEqual([]);
+  expect((await derive([DROPPED_FIELD])).linesOf("RaftSnapshots")).toEqual([]);
 });
 
 test("a variable gets a value in each step, and a copy does what its original does", async () => {
@@ -85,28 +82,19 @@ test("a variable gets a value in each step, and a copy does what its original do
 });
 
 test("a copy is still named if its original has a further edit", async () => {
-  const { home } = await derive([
-    ...VARIABLE,
-    [RAFT, "\nRestart(s) ==", `$&\n${tla`  /\ role[s] # Leader`}`],
-  ]);
+  const { home } = await derive([...VARIABLE, FURTHER_GUARD]);
 
   expect(findSpecEdits(home).ignored.join()).toContain("RestartFromSnapshot");
 });
 
 test("no line contradicts a value that the user has given in a caller", async () => {
-  const forgets = tla`$& /\ lastLeader' = [lastLeader EXCEPT ![s] = Nil]`;
-
-  const { linesOf } = await derive([
-    ...VARIABLE,
-    ["spec/RaftComplete.tla", /^DoStepDown.*/m, forgets],
-  ]);
+  const { linesOf } = await derive([...VARIABLE, VALUE_IN_CALLER]);
 
   expect(linesOf("RaftLeadership")).toEqual([]);
 });
 
 test("a reduction does not freeze a variable that a rule reads", async () => {
-  const rule: Edit = [RAFT, "TakesCommands(s) == ", tla`$&lastLeader[s] = Nil /\ `];
-  const { home } = await derive([...VARIABLE, rule]);
+  const { home } = await derive([...VARIABLE, READING_RULE]);
   const folders = specFolders(home);
 
   const tree = await readTree("RaftReduced", folders);
@@ -136,20 +124,13 @@ test.each([
   [tla`role[s] = Leader /\ \E p \in Peers(s) : SendCommitNotice(s, p)`, false],
   [tla`\A p \in Peers(s) : SendCommitNotice(s, p)`, false],
 ])("CompleteNext gets an item only if it is a bare call: %s", async (item, isAdded) => {
-  const call = tla`\E p \in Peers(s) : SendCommitNotice(s, p)`;
-
-  const { read } = await derive([...MESSAGE, [RAFT, call, item]]);
+  const { read } = await derive([...MESSAGE, replaceCall(item)]);
 
   expect(read("RaftComplete").includes("DoSendCommitNotice")).toBe(isAdded);
 });
 
 test("a call without its mark keeps the definition that it calls", async () => {
-  const call = tla`    \/ \E p \in Peers(s) : DoSendCommitNotice(s, p)`;
-
-  const { linesOf } = await derive([
-    ...MESSAGE,
-    ["spec/RaftComplete.tla", /^.*Configurations : DoChangeConfiguration.*/m, `$&\n${call}`],
-  ]);
+  const { linesOf } = await derive([...MESSAGE, UNMARKED_CALL]);
 
   expect(linesOf("RaftComplete").filter((line) => line.includes("DoSendCommitNotice"))).toEqual([
     tla`DoSendCommitNotice(s, p) == SendCommitNotice(s, p) /\ KeepsRole`,
@@ -157,8 +138,7 @@ test("a call without its mark keeps the definition that it calls", async () => {
 });
 
 test("a marked line in Raft.tla is an edit", async () => {
-  const guard = tla`  /\ role[s] # Leader (* derived from Raft.tla *)`;
-  const { home } = await derive([[RAFT, "\nRestart(s) ==", `$&\n${guard}`]]);
+  const { home } = await derive([MARKED_GUARD]);
 
   expect(readSpecEdits(specFolders(home)).edited.map(({ name }) => name)).toEqual(["Restart"]);
 });

@@ -9,6 +9,7 @@ import { readOutput } from "../../trace-check/search/tlc/output.ts";
 import { prepare } from "../../trace-check/search/tlc/prepare.ts";
 import { fillWorkspace } from "../../trace-check/search/tlc/workspace.ts";
 import { runProgram } from "../cli/program.ts";
+import { INCOMPLETE_SUPPORTS } from "./properties.edits.ts";
 import { propertiesOfMembership, propertiesOfSpec } from "./properties.setup.ts";
 import { record } from "./record.ts";
 import { TLC_MILLISECONDS } from "./tlc.ts";
@@ -42,13 +43,7 @@ test("an incomplete support gives a different result", {
   timeout: TLC_MILLISECONDS,
 }, async () => {
   const traces = [record({ seed: 3, ...EXECUTIONS, events: 60 })];
-  for (const [whole, part] of [
-    ["roleChanged \\/ voteChanged => LeaderVoted", "roleChanged => LeaderVoted"],
-    ["Min(logFrom, committedFrom) .. Len", "committedFrom .. Len"],
-    ["SnapshotIsAppliedOf(s)'>>,", "snapshotChanged => SnapshotIsAppliedOf(s)'>>,"],
-    ["commitIndex' # commitIndex \\/ log' # log => Commit", "commitIndex' # commitIndex => Commit"],
-    ["\\in elections' => p = e.leader", "\\in elections' => TRUE"],
-  ] as const) {
+  for (const [whole, part] of INCOMPLETE_SUPPORTS) {
     const mutations = await mutatedSteps(traces, (text) => text.replace(whole, part));
     expect.soft(mutations.filter(differs).length, part).toBeGreaterThan(0);
   }

@@ -8,6 +8,13 @@ import { checkTexts } from "../../../src/tla/model-check/texts/check-texts.ts";
 import { parserInNode } from "../../../src/tla/parser/in-node.ts";
 import { lockstepAgain } from "../../cli/program.ts";
 import { FILES, SPECS } from "./book.ts";
+import {
+  DELETED_LINES,
+  HALF_IS_MAJORITY,
+  WITHOUT_FIGURE_8,
+  WRONG_FOLLOWERS,
+  WRONG_SNAPSHOTS,
+} from "./broken-designs.edits.ts";
 
 const textOf = (file: string): string => FILES[`specs/${file}`] ?? "";
 
@@ -31,7 +38,7 @@ test.each([
   ["s1, s2, s3, s4", "violated"],
   ["s1, s2, s3, s4, s5", "holds"],
 ])("with half as a majority, the model of %s: %s", async (servers, result) => {
-  const modules = { Votes: replaced(textOf("Votes.tla"), ") > Card", ") >= Card") };
+  const modules = { Votes: replaced(textOf("Votes.tla"), ...HALF_IS_MAJORITY) };
   const configuration = replaced(textOf("Votes.cfg"), "s1, s2, s3", servers);
   const found = checkTexts(await parserInNode(), { root: "Votes", modules, configuration });
   expect(found).toMatchObject({ result });
@@ -44,20 +51,20 @@ test("one attempt is enough for the unchanged proof", async () => {
   expect(exitCode, stdout).toBe(0);
 });
 
-test.each([
-  ["Vote keeps LeadersHaveVotes", "AnySize.tla", "  /\\ votedFor[v] = None\n"],
-  ["OneLeader follows from its hints", "AnySizeProof.tla", ", LargeSetsMeet"],
-])("the reader's change loses the obligation: %s", async (obligation, file, deleted) => {
-  const { exitCode, stdout } = await proveChanged(SPECS, [file, deleted], SMALL_PROOF);
-  expect(stdout.match(/^NOT PROVED.*/gm)).toEqual([`NOT PROVED  ${obligation}`]);
-  expect(exitCode).toBe(1);
-  expect(FILES["answers.md"]).toContain(`"${obligation}"`);
-});
+test.each(DELETED_LINES)(
+  "the reader's change loses the obligation: %s",
+  async (obligation, file, deleted) => {
+    const { exitCode, stdout } = await proveChanged(SPECS, [file, deleted], SMALL_PROOF);
+    expect(stdout.match(/^NOT PROVED.*/gm)).toEqual([`NOT PROVED  ${obligation}`]);
+    expect(exitCode).toBe(1);
+    expect(FILES["answers.md"]).toContain(`"${obligation}"`);
+  },
+);
 
 test("the code is not proved without the rule of Figure 8", async () => {
   const { exitCode, stdout } = await proveChanged(
     join(packageFolder(), "src/core"),
-    ["commitment.ts", "server.rules.entryIsOfThisTerm(server, index)\n  );", "true\n  );"],
+    WITHOUT_FIGURE_8,
     ["Code", "--only", "AdvanceCommitIndex", "--core", "."],
   );
   expect(stdout).toContain("NOT PROVED");
@@ -65,36 +72,21 @@ test("the code is not proved without the rule of Figure 8", async () => {
 });
 
 // The bounds are those of Messages.cfg, or of a row of checks.md.
-test.each([
-  ["acknowledges too much", "|-> Matched(m)", "|-> Min(Len(newLog), Len(log[m.from]))", 2],
-  ["commits its whole log", "leaderCommit, Matched(m)", "leaderCommit, Len(newLog)", 2],
-  ["accepts an earlier term", "/\\ m.term >= term[f]\n", "/\\ TRUE\n", 2],
-  [
-    "ignores prevLogTerm",
-    "Has(f, m.prevLogIndex, m.prevLogTerm)",
-    "m.prevLogIndex <= Len(log[f])",
-    3,
-  ],
-])("a model of chapter 6b fails if a follower %s", async (_, from, to, terms) => {
-  const modules = {
-    Logs: textOf("Logs.tla"),
-    Commits: textOf("Commits.tla"),
-    Messages: replaced(textOf("Messages.tla"), from, to),
-  };
-  const configuration = replaced(textOf("Messages.cfg"), "MaxTerm = 2", `MaxTerm = ${terms}`);
-  const found = checkTexts(await parserInNode(), { root: "Messages", modules, configuration });
-  expect(found).toMatchObject({ result: "violated" });
-});
+test.each(WRONG_FOLLOWERS)(
+  "a model of chapter 6b fails if a follower %s",
+  async (_, from, to, terms) => {
+    const modules = {
+      Logs: textOf("Logs.tla"),
+      Commits: textOf("Commits.tla"),
+      Messages: replaced(textOf("Messages.tla"), from, to),
+    };
+    const configuration = replaced(textOf("Messages.cfg"), "MaxTerm = 2", `MaxTerm = ${terms}`);
+    const found = checkTexts(await parserInNode(), { root: "Messages", modules, configuration });
+    expect(found).toMatchObject({ result: "violated" });
+  },
+);
 
-test.each([
-  ["commits its whole log", "leaderCommit, Matched(m)", "leaderCommit, Len(Merged(f, m))"],
-  [
-    "acknowledges its whole log",
-    "KeepLog(f, m, m.lastIncludedIndex)",
-    "KeepLog(f, m, LastIndex(f))",
-  ],
-  ["compacts entries that are not committed", "![s] = commitIndex[s]]", "![s] = Len(log[s])]"],
-])("the model of chapter 7b fails if a server %s", async (_, from, to) => {
+test.each(WRONG_SNAPSHOTS)("the model of chapter 7b fails if a server %s", async (_, from, to) => {
   const modules = {
     Logs: textOf("Logs.tla"),
     Commits: textOf("Commits.tla"),

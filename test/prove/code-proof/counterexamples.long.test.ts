@@ -11,6 +11,7 @@ import { makeScratchFolder } from "../../../src/support/scratch.ts";
 import { DEFECTS } from "../../mutants/defects/index.ts";
 import { chooseCount, thin } from "../../sample.ts";
 import { treeOf } from "../prover/tools.ts";
+import { beforeHandOver } from "./counterexamples.edits.ts";
 import { CORE, type Edit, edited } from "./translation/tools.ts";
 
 /** For a search that finds nothing, and so tries all of its states. */
@@ -91,9 +92,6 @@ test.each(thin(defects, 6))("%s is shown in %s", async (defect, name, what) => {
   const { counterexample } = await explained(withDefect(defect), name);
   expect(counterexample?.differences.map((each) => each.what).join()).toMatch(new RegExp(what));
 });
-
-const HAND_OVER = "  sendTimeoutNow(server, successor);";
-const beforeHandOver = (text: string): Edit => ["step-leadership.ts", HAND_OVER, text + HAND_OVER];
 
 test.each([
   ["a change outside of an action", "server.votedFor = null;", /votedFor +code: +none +\(step-/],

@@ -10,6 +10,11 @@ import { Spec } from "../../../src/prove/code-proof/spec.ts";
 import { prove } from "../../../src/prove/prover/prove.ts";
 import { packageFolder } from "../../../src/support/environment.ts";
 import { treeOf, writeModules, Z3 } from "../prover/tools.ts";
+import {
+  CHANGE_IS_COMMITTED,
+  CHANGE_IS_DURABLE,
+  GUARDS_OF_ADDRESSES,
+} from "./host-freedoms.edits.ts";
 
 const core = readSources(join(packageFolder(), "src", "core"));
 const SPEC = join(packageFolder(), "spec");
@@ -26,26 +31,25 @@ function treeWithout(proof: string, file: string, text: string) {
   return treeOf(join(folder, "proofs", proof));
 }
 
-test.each([
-  ["with other members", "/\\ next = ConfigurationOf(s)", "ChangesFollowRules"],
-  ["during a change", "/\\ LatestChangeIsCommitted(s)", "ViewTypes"],
-])("an entry for addresses %s is not proved safe", LONG, async (_, guard, lemma) => {
-  const twin = await treeWithout("RaftCompleteProof.tla", "extensions/RaftAddresses.tla", guard);
-  const only = new RegExp(`^${lemma}:ClientRequest`);
-  const { notProved } = await prove(twin, { ...Z3, only, attempts: 1 });
-  expect(notProved).toMatchObject([{ lemma }]);
-});
+test.each(GUARDS_OF_ADDRESSES)(
+  "an entry for addresses %s is not proved safe",
+  LONG,
+  async (_, guard, lemma) => {
+    const twin = await treeWithout("RaftCompleteProof.tla", "extensions/RaftAddresses.tla", guard);
+    const only = new RegExp(`^${lemma}:ClientRequest`);
+    const { notProved } = await prove(twin, { ...Z3, only, attempts: 1 });
+    expect(notProved).toMatchObject([{ lemma }]);
+  },
+);
 
 test("clientRequest is not proved for addresses during a change", LONG, async () => {
-  const guard = "/\\ Len(Placed(c)) = 0 \\/ LastPlaced(c).index <= c.commitIndex";
-  const twin = await treeWithout("CodeLemmas.tla", "proofs/Code.tla", guard);
+  const twin = await treeWithout("CodeLemmas.tla", "proofs/Code.tla", CHANGE_IS_COMMITTED);
   const { functions } = await proveCode(core, twin, { ...Z3, only: /^clientRequest/, attempts: 1 });
   expect(functions[0]?.lost.map(({ name }) => name)).toContain("CompleteNext has these arguments");
 });
 
 test("a commit by members that a crash takes back is not proved to stay", LONG, async () => {
-  const guard = "/\\ LatestChange(s) <= Len(durable)";
-  const twin = await treeWithout("CodeLemmas.tla", "proofs/Code.tla", guard);
+  const twin = await treeWithout("CodeLemmas.tla", "proofs/Code.tla", CHANGE_IS_DURABLE);
   const { functions } = await proveCode(core, twin, { ...Z3, only: /^LostSteps/, attempts: 1 });
   expect(functions[0]?.lost.map(({ name }) => name)).toContain("the same LatestChange");
 });

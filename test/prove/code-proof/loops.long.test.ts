@@ -6,7 +6,8 @@ import { proveCode } from "../../../src/prove/code-proof/prove-code.ts";
 import { explainerOf } from "../../../src/prove/code-replay/counterexample.ts";
 import { packageFolder } from "../../../src/support/environment.ts";
 import { treeOf, Z3 } from "../prover/tools.ts";
-import { type Edit, edited } from "./translation/tools.ts";
+import { beforeStep } from "./loops.edits.ts";
+import { edited } from "./translation/tools.ts";
 
 const tree = await treeOf(join(packageFolder(), "spec", "proofs", "CodeLemmas.tla"));
 const OPTIONS = { ...Z3, attempts: 1, skipsQueries: true };
@@ -86,9 +87,7 @@ test("a loop that counts is proved, and its wrong twin is not", SLOW, async () =
 
 /** Proves `sendTimeoutNow` with these lines before its step. */
 async function proveWith(lines: string) {
-  const end = '  completeStep(server, "SendTimeoutNow", {});';
-  const edit: Edit = ["leadership.ts", end, `${lines}\n${end}`];
-  const sources = edited(edit);
+  const sources = edited(beforeStep(lines));
   const { functions } = await proveCode(sources, tree, { ...OPTIONS, only: /^sendTimeoutNow$/ });
   const [result = { name: "", lost: [] }] = functions;
   const explanation = result.lost.length > 0 && explainerOf(sources, tree, 0, 300)(result);

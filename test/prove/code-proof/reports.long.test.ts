@@ -5,25 +5,20 @@ import { proveCode } from "../../../src/prove/code-proof/prove-code.ts";
 import { readSources } from "../../../src/prove/code-proof/source.ts";
 import { packageFolder } from "../../../src/support/environment.ts";
 import { treeOf, Z3 } from "../prover/tools.ts";
+import { WRONG_REPORTS } from "./reports.edits.ts";
 
 const core = readSources(join(packageFolder(), "src", "core"));
 
-const APPLIED = 'completeStep(server, "Apply", { index });';
-
-test.each([
-  ["no report", "apply", APPLIED, "", /completeStep once/],
-  ["two reports", "apply", APPLIED, APPLIED + APPLIED, /completeStep once/],
-  ["a wrong action", "apply", 'server, "Apply", {', 'server, "Timeout", {', /step's action/],
-  ["no message", "handleTimeoutNow", "detail.received ?? null", "null", /step's message/],
-  ["old messages", "timeout", "slice(server.sentBefore)", "slice(0)", /step's sent messages/],
-  ["no change", "appendNoOp", "server.logChangedFrom = lastKept + 1;", "", /change of the log/],
-  ["no log", "restart", "server.logChangedFrom = snapshotIndex + 1;", "", /change of the log/],
-  ["a wrong count", "takeOutput", "server.sentBefore = 0;", "", /HasReportedAll/],
-  ["a step's write", "sendPending", "let sent = false;", "$& server.sentBefore++;", /ToReport/],
-])("%s loses an obligation of %s", { timeout: 600_000 }, async (_, name, old, text, obligation) => {
-  const sources = new Map([...core].map(([file, each]) => [file, each.replace(old, text)]));
-  const tree = await treeOf(join(packageFolder(), "spec", "proofs", "CodeLemmas.tla"));
-  const options = { ...Z3, only: new RegExp(`^${name}$`), attempts: 1, stopsEarly: true };
-  const { functions } = await proveCode(sources, tree, options);
-  expect(functions[0]?.lost.map((each) => each.name)).toEqual([expect.stringMatching(obligation)]);
-});
+test.each(WRONG_REPORTS)(
+  "%s loses an obligation of %s",
+  { timeout: 600_000 },
+  async (_, name, old, text, obligation) => {
+    const sources = new Map([...core].map(([file, each]) => [file, each.replace(old, text)]));
+    const tree = await treeOf(join(packageFolder(), "spec", "proofs", "CodeLemmas.tla"));
+    const options = { ...Z3, only: new RegExp(`^${name}$`), attempts: 1, stopsEarly: true };
+    const { functions } = await proveCode(sources, tree, options);
+    expect(functions[0]?.lost.map((each) => each.name)).toEqual([
+      expect.stringMatching(obligation),
+    ]);
+  },
+);

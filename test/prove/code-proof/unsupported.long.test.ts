@@ -7,11 +7,9 @@ import { proveCode } from "../../../src/prove/code-proof/prove-code.ts";
 import { readSources } from "../../../src/prove/code-proof/source.ts";
 import { packageFolder } from "../../../src/support/environment.ts";
 import { treeOf, Z3 } from "../prover/tools.ts";
+import { type Edit, WHERE_REACHED } from "./unsupported.edits.ts";
 
 const core = readSources(join(packageFolder(), "src", "core"));
-
-/** Without a text to find, it adds to the end of the file. */
-type Edit = readonly [file: string, find: string | null, by: string];
 
 function edited(edits: readonly Edit[]): Map<string, string> {
   const sources = new Map(core);
@@ -22,44 +20,6 @@ function edited(edits: readonly Edit[]): Map<string, string> {
   }
   return sources;
 }
-
-const OPTIONS = "    sentBefore: 0,\n";
-
-const WHERE_REACHED: [name: string, only: RegExp, reason: RegExp, edits: Edit[]][] = [
-  [
-    "a comparison with old",
-    /^leadIfElected$/,
-    /a comparison of objects/,
-    [
-      [
-        "step.ts",
-        " */\nfunction leadIfElected",
-        " * @ensures server !== old\n */\nfunction leadIfElected",
-      ],
-    ],
-  ],
-  [
-    "a getsSnapshot of the core",
-    /^createServer$/,
-    /getsSnapshot is not the host's/,
-    [
-      ["start.ts", "getsSnapshot: () => false,", "getsSnapshot: isFirst,"],
-      ["start.ts", null, "function isFirst(): boolean { return true; }"],
-    ],
-  ],
-  [
-    "a spread of an absent field",
-    /^createServer$/,
-    /may be absent/,
-    [
-      [
-        "start.ts",
-        OPTIONS,
-        "sentBefore: { maxEntriesPerApply: 1, ...options }.maxEntriesPerApply === options.maxEntriesPerApply ? 0 : 7,\n",
-      ],
-    ],
-  ],
-];
 
 // These need z3.
 test.each(WHERE_REACHED)(

@@ -4,45 +4,32 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { prove } from "../../../src/prove/prover/prove.ts";
 import { specFile } from "../../../src/tla/setup/spec-folders.ts";
+import { STOPPING_TIME, WEAKER_ASSUMPTIONS } from "./round-trip.edits.ts";
 import { treeOf, writeModules, Z3 } from "./tools.ts";
 
 const readBody = (name: string) =>
   readFileSync(specFile(`${name}.tla`), "utf8").replaceAll(/^(-+ MODULE .*|={4,})$/gm, "");
 
-test.each([
-  ["age[index] <= 2", "age[index] <= 1", "OneRoundTrip:Tick"],
-  ["== IsTrueMajority(Fast)", "== TRUE", "MajorityHasOldEntries:"],
-  [" /\\ matchIndex[Chief][p] = LastIndex(Chief)", "", "RequestsAreAccepted:StartClock"],
-  [" /\\ (isTimed => StaysSettled)", "", "IsSettled:Timeout"],
-  [" /\\ IsInOrder(m)", "", "RequestsAreAccepted:Arrive"],
-  [" /\\ IsOnTime", "", "ResponseIsDue:Tick"],
-  [" /\\ LeaderIsPrompt", "", "RequestIsDue:Tick"],
-])("an obligation fails if '%s' becomes '%s'", { timeout: 600_000 }, async (find, by, lost) => {
-  expect(readBody("RaftRoundTrip")).toContain(find);
-  const folder = writeModules({
-    RaftRoundTrip: readBody("RaftRoundTrip").replace(find, by),
-    RoundTripProof: readBody("RoundTripProof"),
-  });
+test.each(WEAKER_ASSUMPTIONS)(
+  "an obligation fails if '%s' becomes '%s'",
+  { timeout: 600_000 },
+  async (find, by, lost) => {
+    expect(readBody("RaftRoundTrip")).toContain(find);
+    const folder = writeModules({
+      RaftRoundTrip: readBody("RaftRoundTrip").replace(find, by),
+      RoundTripProof: readBody("RoundTripProof"),
+    });
 
-  const tree = await treeOf(join(folder, "RoundTripProof.tla"));
-  const options = { ...Z3, only: new RegExp(`^${lost}`), attempts: 1, stopsEarly: true };
-  expect((await prove(tree, options)).notProved).not.toEqual([]);
+    const tree = await treeOf(join(folder, "RoundTripProof.tla"));
+    const options = { ...Z3, only: new RegExp(`^${lost}`), attempts: 1, stopsEarly: true };
+    expect((await prove(tree, options)).notProved).not.toEqual([]);
 
-  // The edit is the cause, and not the single attempt.
-  expect((await prove(await treeOf("RoundTrip"), options)).notProved).toEqual([]);
-});
+    // The edit is the cause, and not the single attempt.
+    expect((await prove(await treeOf("RoundTrip"), options)).notProved).toEqual([]);
+  },
+);
 
-test.each([
-  ["== index <= commitIndex[s]", "== index < commitIndex[s]", "CanApply"],
-  ["[lastApplied EXCEPT ![s] = index]", "[lastApplied EXCEPT ![s] = index - 1]", "CanApply"],
-  [
-    "\\/ \\E s \\in Server : \\E index \\in 1 .. LastIndex(s) : AdvanceCommitIndex(s, index)",
-    "",
-    "CanCommit",
-  ],
-  ["prevLogIndex + count <= LastIndex(s)", "prevLogIndex + count < LastIndex(s)", "CanSend"],
-  ["/\\ MayBeOverwritten(s, m)", "/\\ MayBeOverwritten(s, m) /\\ Len(m.entries) = 0", "CanArrive"],
-])(
+test.each(STOPPING_TIME)(
   "time stops if '%s' becomes '%s', and %s is lost",
   { timeout: 600_000 },
   async (find, by, lost) => {

@@ -1,6 +1,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
+import { VOTES_ALWAYS } from "./what-was-proved.edits.ts";
 import {
   copyOfSpec,
   expectOurRaftAfter,
@@ -19,7 +20,7 @@ describe("the modules of a proof", () => {
     const copy = copyOfSpec();
     const raft = join(copy, "Raft.tla");
     const text = readFileSync(raft, "utf8");
-    writeFileSync(raft, text.replace(/^VoteIsFree\(.*?\) ==/m, "$& TRUE \\/"));
+    writeFileSync(raft, text.replace(...VOTES_ALWAYS));
     const { exitCode, stdout } = await prove(
       join(copy, "proofs", "RaftProof.tla"),
       "--only",

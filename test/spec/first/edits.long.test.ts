@@ -5,6 +5,7 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { thin } from "../../sample.ts";
+import { KEEPS_TAIL } from "./edits.edits.ts";
 import { applyEdit, drawEdits } from "./mechanical-edits.ts";
 import { RAFT, searchEdited } from "./search.ts";
 
@@ -35,9 +36,5 @@ test.each(thin(CASES, 4))("$kind: $text", { timeout: 900_000 }, async ({ edit, f
 test("a follower that keeps the tail behind a conflict is noticed", {
   timeout: 900_000,
 }, async () => {
-  const tail = String.raw`SubSeq(log[s], 1, m.prevLogIndex) \o m.entries \o SubSeq(log[s], LastIndexOf(m) + 1, LastIndex(s))`;
-
-  expect(await searchEdited(RAFT.replace("SubSeq(log[s], 1, FirstConflict(s, m) - 1)", tail))).toBe(
-    "First: LogTermsGrow",
-  );
+  expect(await searchEdited(RAFT.replace(...KEEPS_TAIL))).toBe("First: LogTermsGrow");
 });

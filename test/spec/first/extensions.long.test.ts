@@ -7,10 +7,16 @@ import { expect, test } from "vitest";
 import { specFile } from "../../../src/tla/setup/spec-folders.ts";
 import { thin } from "../../sample.ts";
 import { useEditedClone } from "./edited-clone.ts";
+import {
+  ACKNOWLEDGES_ALL,
+  APPLIES_WHEN_ASKED,
+  KEEPS_CONFLICT,
+  KEEPS_LAST_ENTRY,
+  KEEPS_TWO_ENTRIES,
+} from "./extensions.edits.ts";
 import { applyEdit, drawExtensionEdits } from "./mechanical-edits.ts";
 import { REMOVED_RULES } from "./removed-rules.ts";
 import { SAFE_VARIANTS } from "./safe-variants.ts";
-import { swap, within } from "./text-edits.ts";
 
 const { answerFirst } = useEditedClone();
 const LONG = { timeout: 1_800_000 };
@@ -54,12 +60,6 @@ test.each(Object.entries(REMOVED_RULES))("it notices the loss of %s", LONG, asyn
   expectNoticed(await answerFirst(edit));
 });
 
-const KEEPS_CONFLICT = swap(
-  "= LogOfSnapshot(m)]",
-  String.raw`= LogOfSnapshot(m) \o SubSeq(@, m.lastIncludedIndex + 1, Len(@))]`,
-);
-const KEEPS_LAST_ENTRY = within("MayCompact", swap("<=", "<"));
-
 test("a follower that keeps conflicting entries behind a snapshot is unsafe", LONG, async () => {
   expectNoticed(await answerFirst({ RaftSnapshots: [KEEPS_CONFLICT] }));
 });
@@ -73,15 +73,11 @@ test("to leave out that entry is safe", LONG, async () => {
 });
 
 test("to leave out two costs the model a situation", LONG, async () => {
-  const edit = within("MayCompact", swap("index <=", "index + 1 <"));
-
-  expect((await answerFirst({ RaftSnapshots: [edit] })).answer).toBe("no-verdict");
+  expect((await answerFirst({ RaftSnapshots: [KEEPS_TWO_ENTRIES] })).answer).toBe("no-verdict");
 });
 
 test("to acknowledge the whole log for a snapshot ends in harm", LONG, async () => {
-  const edit = swap("matchIndex |-> m.lastIncludedIndex]", "matchIndex |-> Len(log'[s])]");
-
-  expect((await answerFirst({ RaftSnapshots: [edit] })).answer).toBe("unsafe");
+  expect((await answerFirst({ RaftSnapshots: [ACKNOWLEDGES_ALL] })).answer).toBe("unsafe");
 });
 
 /** The variants that do not pass at once. */
@@ -96,18 +92,7 @@ test.each(thin(Object.entries(SAFE_VARIANTS), 2))("safe: %s", LONG, async (name,
 });
 
 test("a follower may apply when it is asked to confirm the leader", LONG, async () => {
-  const tla = String.raw;
-  const question = "round |-> round[s] + 1";
-  const learns = tla`commitIndex' = [commitIndex EXCEPT ![s] =
-       IF TermIsStale(s, m) THEN @ ELSE Max(@, Min(m.leaderCommit, LastIndex(s)))]
-  /\ UNCHANGED <<log,`;
-
-  const { answer } = await answerFirst({
-    RaftReads: [
-      swap(`${question}]`, `${question}, leaderCommit |-> Min(commitIndex[s], matchIndex[s][p])]`),
-      swap("UNCHANGED <<log, commitIndex,", learns),
-    ],
-  });
+  const { answer } = await answerFirst(APPLIES_WHEN_ASKED);
 
   expect(answer).toBe("holds");
 });

@@ -3,6 +3,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { readSkeleton } from "../../../src/cli/lab/skeleton.ts";
+import { COUNTS_ELECTIONS, DECLARES_FIELD } from "./agreement.edits.ts";
 import { type Files, replaced, solution } from "./first-failure.ts";
 import { IS_HERE, LONG, labFolders } from "./folders.ts";
 
@@ -18,16 +19,8 @@ async function testedAndGraded(files: Files) {
 }
 
 const NEW_FIELD = {
-  "node.py": replaced(
-    readSkeleton("python").get("node.py") ?? "",
-    "self.voted_for = None",
-    "self.voted_for, self.elections = None, 0",
-  ),
-  "raft.py": replaced(
-    solution("raft.py"),
-    "current_term += 1",
-    "current_term += 1; self.elections += 1",
-  ),
+  "node.py": replaced(readSkeleton("python").get("node.py") ?? "", ...DECLARES_FIELD),
+  "raft.py": replaced(solution("raft.py"), ...COUNTS_ELECTIONS),
 };
 const inService = (line: string) => ({ "service.py": `${solution("service.py")}\n${line}\n` });
 

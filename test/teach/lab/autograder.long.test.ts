@@ -14,6 +14,7 @@ import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { packageFolder } from "../../../src/support/environment.ts";
 import { runProgram } from "../../cli/program.ts";
+import { KILLS_GRADER } from "./autograder.edits.ts";
 import { replaced, solution } from "./first-failure.ts";
 import { IS_HERE, LONG, labFolders } from "./folders.ts";
 
@@ -69,14 +70,7 @@ describe.runIf(CAN_RUN)("run_autograder", LONG, () => {
   });
 
   test("keeps the points of the finished tests if the grader is killed", async () => {
-    // The first restart ends the grader, as a limit of memory would. So the test waits for no clock.
-    const kill = `def on_restart(self, disk):
-        import os
-        pid = os.getpid()
-        while b"lockstep.mjs" not in open(f"/proc/{pid}/cmdline", "rb").read():
-            pid = int(open(f"/proc/{pid}/stat").read().rpartition(")")[2].split()[1])
-        os.kill(pid, 9)`;
-    const raft = replaced(solution("raft.py"), "def on_restart(self, disk):", kill);
+    const raft = replaced(solution("raft.py"), ...KILLS_GRADER);
     expect(await graded(raft)).toMatchObject({
       exitCode: 0,
       results: { score: 20, output: expect.stringContaining("did not reach its end") },

@@ -1,5 +1,14 @@
 /** The long cases of failures.test.ts. */
 import { describe, expect, test } from "vitest";
+import {
+  APPLIES_LATE,
+  DOES_NOT_APPLY,
+  ERASES_TOO_MUCH,
+  IGNORES_MATCH_INDEX,
+  KEEPS_OLD_ROUND,
+  MISSING_CHECKS,
+  NEVER_COMMITS,
+} from "./failures.edits.ts";
 import { replaced, solution } from "./first-failure.ts";
 import { IS_HERE, LONG, labFolders } from "./folders.ts";
 import { MISTAKES } from "./mistakes.ts";
@@ -9,10 +18,7 @@ const { lab, folderWith, replay } = labFolders();
 const raftWith = (part: string, replacement: string) => ({
   "raft.py": replaced(solution("raft.py"), part, replacement),
 });
-const ERASES = raftWith(
-  "for entry in request.entries:",
-  "self.truncate_from(index + 1)\n        for entry in request.entries:",
-);
+const ERASES = raftWith(...ERASES_TOO_MUCH);
 
 describe.runIf(IS_HERE.python)("a failure", LONG, () => {
   test("of a snapshot's term has the skeleton's name for it", async () => {
@@ -24,25 +30,21 @@ describe.runIf(IS_HERE.python)("a failure", LONG, () => {
     expect(stdout).not.toContain("This line");
   });
 
-  test.each([
-    [
-      "replication",
-      "index <= self.last_index() and ",
-      /follower checks the entry before the request/,
-    ],
-    ["snapshots", "index <= self.snapshot_index or ", /begins inside the snapshot.* skips them/],
-  ])("by an exception in %s names the rule, also in a grade", async (stage, part, rule) => {
-    const settings = { "lab.json": JSON.stringify({ stages: [stage] }) };
-    const folder = await folderWith("python", { ...raftWith(part, ""), ...settings });
-    const { stdout } = await lab("test", folder);
-    expect(stdout).toContain("IndexError");
-    expect(stdout).toMatch(rule);
-    const options = ["--one", "--json", "--runs", "1", "--settings", `${folder}/lab.json`];
-    expect((await lab("grade", folder, ...options)).stdout).toMatch(rule);
-  });
+  test.each(MISSING_CHECKS)(
+    "by an exception in %s names the rule, also in a grade",
+    async (stage, part, rule) => {
+      const settings = { "lab.json": JSON.stringify({ stages: [stage] }) };
+      const folder = await folderWith("python", { ...raftWith(part, ""), ...settings });
+      const { stdout } = await lab("test", folder);
+      expect(stdout).toContain("IndexError");
+      expect(stdout).toMatch(rule);
+      const options = ["--one", "--json", "--runs", "1", "--settings", `${folder}/lab.json`];
+      expect((await lab("grade", folder, ...options)).stdout).toMatch(rule);
+    },
+  );
 
   test("folds what repeats, and says what that is", async () => {
-    const files = raftWith("self.commit(min(request.leader_commit, index))", "");
+    const files = raftWith(...NEVER_COMMITS);
     const folder = await folderWith("python", files, "--no-hints");
     const { stdout } = await lab("test", folder, "--stage", "replication");
     expect(stdout).toContain("s2 accepts leaderCommit 1 again and again");
@@ -51,7 +53,7 @@ describe.runIf(IS_HERE.python)("a failure", LONG, () => {
   });
 
   test("reports that the same request is rejected again and again", async () => {
-    const files = raftWith("min(before - 1, response.match_index)", "before - 1");
+    const files = raftWith(...IGNORES_MATCH_INDEX);
     const { stdout } = await lab(
       "test",
       await folderWith("python", files),
@@ -67,20 +69,10 @@ describe.runIf(IS_HERE.python)("a failure", LONG, () => {
     [
       /^FAILED .*s\d had committed \d+ entries when.*\(Read\w+\)[\s\S]*apply up to the read's index/m,
       {
-        "raft.py": replaced(
-          replaced(solution("raft.py"), "self.commit(index)", "self.commit_index = index"),
-          "def on_heartbeat_timeout(self):",
-          "def on_heartbeat_timeout(self):\n        self.commit(0)",
-        ),
+        "raft.py": replaced(replaced(solution("raft.py"), ...DOES_NOT_APPLY), ...APPLIES_LATE),
       },
     ],
-    [
-      /answered a request of term 1 with term 2 and the old round/,
-      raftWith(
-        "if self.is_current(request) else 0",
-        "if self.is_current(request) else request.round",
-      ),
-    ],
+    [/answered a request of term 1 with term 2 and the old round/, raftWith(...KEEPS_OLD_ROUND)],
   ])("of a read says: %s", async (text, files) => {
     const { stdout } = await lab("test", await folderWith("python", files), "--stage", "reads");
     expect(stdout).toMatch(text);

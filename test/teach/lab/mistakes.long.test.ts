@@ -10,6 +10,7 @@ import { isSoak, thin } from "../../sample.ts";
 import { BUGS } from "./bugs.ts";
 import { firstFailure, replaced, solution } from "./first-failure.ts";
 import { IS_HERE, LONG, labFolders } from "./folders.ts";
+import { IN_OTHER_LANGUAGES, REPAIRS } from "./mistakes.edits.ts";
 import { MISTAKES, type Mistake } from "./mistakes.ts";
 import { HARMLESS, shuffledMutants } from "./mutants/mutants.ts";
 import { UNSAFE } from "./unsafe.ts";
@@ -44,59 +45,19 @@ describe.runIf(IS_HERE.python)("a usual mistake", LONG, () => {
 });
 
 // The checks are the same for all languages. These show that each skeleton feeds them.
-describe.each([
-  ["go", "service.go", ", snapshot.Sessions", ", s.sessions", "key-value", "RequestsRunOnce"],
-  ["go", "raft.go", "read.round <= m.Round", "true", "reads", "LeaderIsConfirmed"],
-  [
-    "go",
-    "raft.go",
-    "if grants {",
-    "r.Send(sender, RequestVoteResponse{r.CurrentTerm, grants})\n\tif grants {",
-    "elections",
-    "SavesBeforeSending",
-  ],
-  [
-    "go",
-    "raft.go",
-    "if accepts {",
-    "r.Send(sender, AppendEntriesResponse{r.CurrentTerm, accepts, index + len(m.Entries)})\n\tif accepts {",
-    "replication",
-    "SavesBeforeSending",
-  ],
-  [
-    "typescript",
-    "raft.ts",
-    "if (voteGranted) {",
-    'this.send(sender, { type: "RequestVoteResponse", term: this.currentTerm, voteGranted });\nif (voteGranted) {',
-    "elections",
-    "SavesBeforeSending",
-  ],
-  [
-    "typescript",
-    "raft.ts",
-    "if (accepts) {",
-    "if (accepts) {\nthis.answer(sender, true, index + m.entries.length);",
-    "replication",
-    "SavesBeforeSending",
-  ],
-  ["typescript", "service.ts", "this.sessions = sessions;", "", "key-value", "RequestsRunOnce"],
-  [
-    "typescript",
-    "raft.ts",
-    "index: this.lastIndex() + 1",
-    "index: this.lastIndex()",
-    "reads",
-    "LeaderIsConfirmed",
-  ],
-] as const)("a usual mistake in %s, in %s", LONG, (language, file, part, other, stage, rule) => {
-  if (!IS_HERE[language]) return test.skip("needs its compiler");
-  test("fails a named scenario", async () => {
-    const folder = await folderWith(language, { [file]: replaced(solution(file), part, other) });
-    const { stdout } = await lab("test", folder, "--stage", stage);
-    expect(stdout).toMatch(new RegExp(`^FAILED .*\\(${rule}`, "m"));
-    expect(stdout).not.toContain("random runs");
-  });
-});
+describe.each(IN_OTHER_LANGUAGES)(
+  "a usual mistake in %s, in %s",
+  LONG,
+  (language, file, part, other, stage, rule) => {
+    if (!IS_HERE[language]) return test.skip("needs its compiler");
+    test("fails a named scenario", async () => {
+      const folder = await folderWith(language, { [file]: replaced(solution(file), part, other) });
+      const { stdout } = await lab("test", folder, "--stage", stage);
+      expect(stdout).toMatch(new RegExp(`^FAILED .*\\(${rule}`, "m"));
+      expect(stdout).not.toContain("random runs");
+    });
+  },
+);
 
 describe.runIf(IS_HERE.python)("a planted bug", LONG, () => {
   const planted = BUGS.map(([name, text, replacement, note]) => ({
@@ -139,21 +100,6 @@ describe.runIf(IS_HERE.python)("a planted bug", LONG, () => {
 });
 
 describe.runIf(IS_HERE.go)("the Raft with four faults", LONG, () => {
-  const REPAIRS = {
-    "a refused vote does not reset the election timer": [
-      ["r.ResetElectionTimer() // MISTAKE: also when the vote is not granted", ""],
-    ],
-    "a replaced leader does not reset the election timer": [
-      ["r.ResetElectionTimer() // MISTAKE: also for a deposed leader", ""],
-    ],
-    "a command is committed and applied": [
-      ["// MISTAKE: Apply is never called", "r.Apply(r.EntryAt(r.LastApplied))"],
-    ],
-    "a vote survives a restart": [
-      ["r.Save(Disk{})", "r.Save(decode[Disk](mem[r.ID]))"],
-      ["d = decode[Disk](mem[r.ID])", ""],
-    ],
-  } as const;
   const repairedExcept = async (kept: string) => {
     let text = readFileSync(join(import.meta.dirname, "four-faults", "raft.go"), "utf8");
     for (const [scenario, edits] of Object.entries(REPAIRS))

@@ -4,6 +4,7 @@ import { CHROMIUM, WITHOUT_CHROMIUM } from "../../support/browser.ts";
 import { shownPage } from "../explorer/shown-page.ts";
 import { replaced, solution } from "./first-failure.ts";
 import { IS_HERE, LONG, labFolders } from "./folders.ts";
+import { SKIPS_COMMANDS } from "./open.edits.ts";
 
 const { cwd, folderWith } = labFolders();
 
@@ -11,7 +12,7 @@ describe.runIf(CHROMIUM !== null && IS_HERE.python)(`--open${WITHOUT_CHROMIUM}`,
   const chromium = shownPage();
 
   test.each([true, false])("draws the servers at the failure; hints: %s", async (hasHints) => {
-    const text = replaced(solution("raft.py"), "self.apply(", 'print("skipped", ');
+    const text = replaced(solution("raft.py"), ...SKIPS_COMMANDS);
     const folder = await folderWith("python", { "raft.py": text });
     const args = ["lab", "test", folder, "--stage", "replication", "--open"];
     const env = { ...process.env, BROWSER: "no-such-browser", TMPDIR: cwd };

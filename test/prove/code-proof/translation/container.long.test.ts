@@ -1,6 +1,7 @@
 /** The long cases of container.costly.test.ts. */
 import { expect, test } from "vitest";
 import { targetsOf } from "../../../../src/prove/code-proof/targets.ts";
+import { DIFFERENCES } from "./container.edits.ts";
 import { compareAll, edited, LEMMAS, REAL_SIZE, subject, withPagesOf } from "./container.setup.ts";
 
 test.each([
@@ -14,14 +15,14 @@ test.each([
   expect(excused).toBeLessThan(same / 10);
 });
 
-test.each([
-  ["position < 0 ? undefined", "position <= 0 ? undefined", /^at.*result/],
-  ["this.#spare.splice(-1)", "this.#spare.splice(0, 1)", /^push.*container.#(pages|spare)/],
-  ["PAGE_ENTRIES), spare)", "PAGE_ENTRIES).reverse(), spare)", /^push.*page -?\d/],
-])("a difference is noticed: %s runs as %s", { timeout: 1_200_000 }, (find, by, message) => {
-  const real = edited(withPagesOf(2), find, by);
-  expect(() => compareAll({ size: 2, count: 50 }, real)).toThrow(message);
-});
+test.each(DIFFERENCES)(
+  "a difference is noticed: %s runs as %s",
+  { timeout: 1_200_000 },
+  (find, by, message) => {
+    const real = edited(withPagesOf(2), find, by);
+    expect(() => compareAll({ size: 2, count: 50 }, real)).toThrow(message);
+  },
+);
 
 test.each(LEMMAS)("the lemma %s runs no code", { timeout: 1_200_000 }, (lemma) => {
   const executions = targetsOf(subject)
