@@ -60,7 +60,7 @@ export const exerciseCommand: Command = {
     const trace = verdict.trace.map(({ action, state }) => ({ action, state: shown(state) }));
     io.stdout(
       values.json
-        ? jsonText({ exercise: id, kind: null, ...verdict, trace })
+        ? jsonText({ exercise: id, kind: null, ...verdict, trace, facts: undefined })
         : report(exercise, verdict, io),
     );
     return verdict.result === "right" ? EXIT.holds : EXIT.violated;

@@ -3,7 +3,7 @@
 import { availableParallelism } from "node:os";
 import { endingAtSignal } from "../../support/exit-on-signals.ts";
 import { keepWhole } from "../../support/keep-whole.ts";
-import { RefusedError } from "../../tla/engine/errors.ts";
+import { type ErrorFacts, RefusedError } from "../../tla/engine/errors.ts";
 import {
   type CompiledVerdict,
   exploreModel,
@@ -52,7 +52,7 @@ export async function* compiledVerdicts(
       const why = error.message;
       if (names.length > 0) {
         const remedy = `TLC supports more of TLA+, so try: ${keepWhole(`lockstep model ${model.name}`)}`;
-        throw badInput(`${model.name} is not run: ${why} ${adviseUnchanged(why)}${remedy}`);
+        throw badInput(`${model.name} is not run: ${why} ${adviseUnchanged(error.facts)}${remedy}`);
       }
       yield { name: model.name, why };
     }
@@ -60,8 +60,8 @@ export async function* compiledVerdicts(
 }
 
 /** Inside ENABLED, a forgotten variable is no certain error, but it is still the usual cause. */
-function adviseUnchanged(why: string): string {
-  const [, name] = /(\w+)' is either undefined or not an operator/.exec(why) ?? [];
-  if (name === undefined) return "";
+function adviseUnchanged({ reason }: ErrorFacts): string {
+  if (reason?.code !== "unassignedVariable" || !reason.name.endsWith("'")) return "";
+  const name = reason.name.slice(0, -1);
   return `An action may give ${name} no next value. If you have edited one, add ${name} to its UNCHANGED. `;
 }

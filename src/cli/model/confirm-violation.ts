@@ -51,19 +51,20 @@ async function searchAgain(
 ): Promise<SearchResult> {
   const begin = performance.now();
   const { workers } = failed;
-  const undecided = (why: string | null): TlcReport => ({
+  const undecided = (why: string | null, facts?: TlcReport["facts"]): TlcReport => ({
     ...failed.report,
     result: "error",
     violated: null,
     counterexample: [],
     problem: `${doubt} Its own search has no verdict (${why}). Run it with --engine compiled.`,
+    facts,
   });
   const options = { workers, timeoutSeconds: secondsToRepeat(failed), simulate: model.simulate };
   const search = (): TlcReport => {
     try {
       const compiled = compileModel({ spec, configuration, namesInnerActions: true });
       const found = exploreCompiled(compiled, options);
-      if (found.result === "error") return undecided(found.problem);
+      if (found.result === "error") return undecided(found.problem, found.facts);
       const warning = `${doubt} So that engine has searched the model itself.`;
       return { ...found, warnings: [warning, ...(found.warnings ?? [])] };
     } catch (error) {

@@ -196,7 +196,8 @@ async function verdictOf(
     libraries: custom.libraries,
     engine: engine === "tlc" ? "TLC" : "the compiled engine",
   });
-  const advice = report.problem === null ? null : adviceOn(report.problem, custom);
+  const advice =
+    report.problem === null ? null : adviceOn(report.problem, report.facts ?? {}, custom);
   const problems = [...verdict.problems, ...(advice === null ? [] : [advice])];
   // An unexpected violation ends the search early, so its count of states says nothing.
   const hasEndedEarly = report.result === "fail" && modelWithExpectation.expected === "pass";

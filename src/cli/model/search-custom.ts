@@ -100,7 +100,9 @@ export async function searchCustomModel(
       error instanceof UndefinedNameError ||
       error instanceof SymmetryError
     ) {
-      throw badInput(`${error.message} ${adviceOn(error.message, custom) ?? ""}`.trim());
+      throw badInput(
+        `${error.message} ${adviceOn(error.message, error.facts, custom) ?? ""}`.trim(),
+      );
     }
     if (!(error instanceof RefusedError)) throw error;
     const files = quotedAll([...custom.files, ...custom.flags]);
@@ -108,7 +110,7 @@ export async function searchCustomModel(
       command: keepWhole(`npx lockstep model ${files}`),
       isPinned: !io.env.TLA2TOOLS_JAR,
     };
-    const advice = adviseOtherEngine(error.message, custom, tlc);
+    const advice = adviseOtherEngine(error.facts, custom, tlc);
     throw badInput(`the compiled engine does not take ${files}: ${error.message} ${advice}`);
   }
 }
@@ -207,15 +209,16 @@ function foldersOf({ folder, libraries }: CustomModel): readonly string[] {
 
 /** Explains an engine's error by the line that causes it. The verdict stays the engine's. */
 async function withMistake(report: TlcReport, custom: CustomModel): Promise<TlcReport> {
-  if (report.problem === null) return report;
+  const { facts } = report;
+  if (facts === undefined) return report;
   const folders = foldersOf(custom);
   const { module } = custom.model;
   try {
-    // src/tla/model-check/error-text.ts writes these words. Our own parser reads the spec only for
-    // the MistakeError that it throws, which explains the mistake better.
-    if (report.problem.startsWith("The spec is not correct TLA+")) await readTree(module, folders);
+    // Our own parser reads the spec only for the MistakeError that it throws, which explains the
+    // mistake better.
+    if (facts.reason?.code === "notParsed") await readTree(module, folders);
     const modules = [...readModules(module, folders).keys()];
-    const primed = primedPartIn(report.problem, modules, textsIn(folders));
+    const primed = primedPartIn(facts, modules, textsIn(folders));
     return primed === null ? report : { ...report, problem: mistakeReport(primed, folders) };
   } catch (error) {
     if (error instanceof UnreadError || error instanceof MissingModuleError) return report;

@@ -4,7 +4,12 @@ import type { CompiledVerdict } from "../../tla/model-check/compiled/explore-mod
 import { showSteps } from "../../tla/model-check/counterexample.ts";
 import { folderOf, type Model } from "../../tla/model-check/manifest.ts";
 import type { TlcProgress } from "../../tla/model-check/tlc-report.ts";
-import { findIgnored, type Measured, type ModelVerdict } from "../../tla/model-check/verdict.ts";
+import {
+  describeUntaken,
+  findIgnored,
+  type Measured,
+  type ModelVerdict,
+} from "../../tla/model-check/verdict.ts";
 import type { CommandIo } from "../command.ts";
 import { mark, styled } from "../io.ts";
 import { counted, duration, progressReporter, table, withCommas } from "../progress.ts";
@@ -136,6 +141,7 @@ export function resultText(
     countsDiffer,
     expected,
     problems,
+    neverTaken,
   }: ModelVerdict,
   unnamed = "a property",
 ): string {
@@ -143,7 +149,8 @@ export function resultText(
   if (ignoresSpec) return "a part of the spec was not checked";
   if (isVacuous) return "liveness was not checked, because no behavior is fair";
   if (result === "pass") {
-    if (countsDiffer && !problems.some((each) => each.endsWith("was never taken")))
+    const lacksAction = neverTaken.some((action) => problems.includes(describeUntaken(action)));
+    if (countsDiffer && !lacksAction)
       return "the number of states has changed, and no property is violated";
     if (expected !== "pass") return `the expected violation of ${expected} was not found`;
     if (!ok) return "an action was never taken, and no property is violated";

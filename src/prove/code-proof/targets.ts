@@ -89,11 +89,10 @@ export function reportingUnsupported(execute: () => Execution[]): Execution[] {
     return execute();
   } catch (error) {
     if (error instanceof UnsupportedCode) throw notUnderstood(error.message, run.place);
-    const [, field] =
-      (error instanceof RefusedError && /the missing field (\w+)/.exec(error.message)) || [];
-    if (field === undefined) throw error;
+    const reason = error instanceof RefusedError ? error.facts.reason : undefined;
+    if (reason?.code !== "missingField") throw error;
     throw new RefusedError(
-      `The spec reads the field ${field}, which the core's type lacks. If you have renamed it, restore its name, or rename it in spec/proofs/Code.tla too. ${(error as Error).message}`,
+      `The spec reads the field ${reason.name}, which the core's type lacks. If you have renamed it, restore its name, or rename it in spec/proofs/Code.tla too. ${(error as Error).message}`,
     );
   }
 }

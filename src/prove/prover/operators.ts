@@ -50,9 +50,9 @@ function valueAt(f: Value, key: Value): Value {
       ? V.fieldOf(f, fieldName(key)).value
       : (f.kind === "sequence" ? f : as("function", f)).at(as("term", key));
   if (value.kind !== "nothing") return value;
-  return uncovered(
-    f.kind === "record" ? `the missing field ${fieldName(key)}` : "an element of <<>>",
-  );
+  if (f.kind !== "record") return uncovered("an element of <<>>");
+  const name = fieldName(key);
+  return uncovered(`the missing field ${name}`, { code: "missingField", name });
 }
 
 /** `[f EXCEPT !path = change(@)]`. */

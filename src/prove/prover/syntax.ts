@@ -9,7 +9,12 @@ import {
   type SpecTree,
   sourceOf,
 } from "../../tla/compiler/tree.ts";
-import { RefusedError, type SourceLocation, showLocation } from "../../tla/engine/errors.ts";
+import {
+  type ErrorFacts,
+  RefusedError,
+  type SourceLocation,
+  showLocation,
+} from "../../tla/engine/errors.ts";
 import { type ModuleText, STANDARD_MODULES } from "../../tla/setup/read-modules.ts";
 import { openLocations } from "./open-locations.ts";
 import { Uncovered, uncovered } from "./terms.ts";
@@ -33,8 +38,8 @@ export interface ScopedExpr {
 }
 
 /** Throws for an invalid or unsupported part of a proof or a spec. */
-export function invalid(problem: string, place: SourceLocation): never {
-  throw new RefusedError(`${problem} (${showLocation(place)}).`);
+export function invalid(problem: string, place: SourceLocation, facts?: ErrorFacts): never {
+  throw new RefusedError(`${problem} (${showLocation(place)}).`, { ...facts, place });
 }
 
 /** Runs a translation, and reports an unsupported construct with this location. */
@@ -43,7 +48,8 @@ export function withLocation<T>(place: SourceLocation, run: () => T): T {
   try {
     return run();
   } catch (error) {
-    if (error instanceof Uncovered) invalid(`The prover does not cover ${error.message}`, place);
+    if (error instanceof Uncovered)
+      invalid(`The prover does not cover ${error.message}`, place, error.facts);
     throw error;
   } finally {
     openLocations.pop();

@@ -1,5 +1,6 @@
 /** Terms of many-sorted first-order logic. Each carries its text in SMT-LIB. */
 import { createHash } from "node:crypto";
+import { type Reason, SpecError } from "../../tla/engine/errors.ts";
 
 /**
  * Bool, Int and Str are what they say. Node is `Server \cup {Nil}`, Servers is `SUBSET Server`, and
@@ -33,11 +34,11 @@ export interface Term {
 }
 
 /** The translation does not support a construct. `withLocation` adds the location. */
-export class Uncovered extends Error {}
+export class Uncovered extends SpecError {}
 
 /** Throws `Uncovered`. */
-export function uncovered(what: string): never {
-  throw new Uncovered(what);
+export function uncovered(what: string, reason?: Reason): never {
+  throw new Uncovered(what, { reason });
 }
 
 /** An operator of SMT-LIB, applied. */

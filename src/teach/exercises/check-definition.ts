@@ -1,6 +1,6 @@
 /** Checks an answer in TLA+: first what it reads, then each criterion in each of its models. */
 import { definitionsByName, type SpecTree } from "../../tla/compiler/tree.ts";
-import type { SourceLocation } from "../../tla/engine/errors.ts";
+import type { Reason, SourceLocation } from "../../tla/engine/errors.ts";
 import { type PrintedValue, showValue } from "../../tla/engine/printed-value.ts";
 import type { Progress } from "../../tla/engine/search.ts";
 import {
@@ -12,6 +12,7 @@ import {
   type TextError,
   type TextResult,
 } from "../../tla/model-check/texts/check-texts.ts";
+import { explainedEvaluation } from "../../tla/model-check/texts/evaluation-advice.ts";
 import { failingExpression } from "../../tla/model-check/texts/failing-expression.ts";
 import { lineOf } from "../../tla/parser/mistake.ts";
 import { resolveSpec } from "../../tla/parser/modules.ts";
@@ -27,9 +28,6 @@ export type Answered = Pick<ModelTexts, "root" | "modules">;
 const MAX_STATES = 10_000;
 
 const MAX_DRAWN_ENTRIES = 24;
-
-/** Where src/tla/engine/search.ts begins its own additions to the message of an error. */
-const ADDED_BY_SEARCH = /\s*It is (?:met in|not certain that TLC) /;
 
 class TooManyStatesError extends Error {}
 
@@ -205,11 +203,8 @@ function isTooLong(log: PrintedValue | undefined): boolean {
 }
 
 /** A function of the servers was applied to something else. A pair has the engine's advice. */
-function noServerAdvice(message: string): string | null {
-  // These match the message of `outOfDomain` in src/tla/engine/functions.ts.
-  const functionOfServers = /apply function:\s*\(s1 :>/;
-  const pairAsArgument = /to argument <<s\d+, /;
-  if (!functionOfServers.test(message) || pairAsArgument.test(message)) return null;
+function noServerAdvice(reason: Reason | undefined): string | null {
+  if (reason?.code !== "outOfDomain" || reason.firstKey !== "s1" || reason.isPair) return null;
   return "One server is needed here. Give the server itself, and not its log, a number or a set.";
 }
 
@@ -234,7 +229,7 @@ function placeInAnswer(
  * the generated module Checker, and both are correct. So the error is shown at the answer.
  */
 function errorOfAnswer(
-  error: TextError,
+  { facts: { reason, original } = {}, ...error }: TextError,
   spec: SpecTree,
   { root, modules }: Answered,
   question: Question,
@@ -242,30 +237,30 @@ function errorOfAnswer(
 ): TextError {
   const defines = nameOf(question);
   const trace = shownSteps(error.trace);
-  const [message = "", rest] = error.message.split(ADDED_BY_SEARCH);
   const start = definitionsByName(spec).get(defines)?.place;
-  // Without `rest`, no evaluation has failed. The error keeps a place that the reader can see.
-  if (rest === undefined || start === undefined) {
+  // Without `original`, no evaluation has failed. The error keeps a place that the reader can see.
+  if (original === undefined || start === undefined) {
     // A module of null means the configuration, which is generated too.
     const isHidden = error.place?.module === "Checker" || error.place?.module === null;
     return { ...error, place: isHidden ? null : error.place, trace };
   }
-  const found = locate(message);
+  const found = locate(original.message);
+  const { message } = explainedEvaluation(original.message, { reason });
   const shown = found ?? start;
   const place = { ...shown, text: lineOf(modules[root] ?? "", shown.line) };
   const caution = found === null ? `\nThe line below is only where ${defines} begins.` : "";
   // The engine reports an error that TLC may not meet as unsupported. For the reader, it is still
   // an error.
-  const isMistake = error.kind !== "refused" || error.message.includes("not certain that TLC");
+  const isMistake = error.kind !== "refused" || original.isUncertain;
   // The first criterion of such a question tests `\in Int`, which throws for other values.
-  const isNoNumber = question.isNumber && message.includes("element of Int");
+  const isNoNumber = question.isNumber && reason?.code === "notInIntegers" && reason.set === "Int";
   return {
     ...error,
     kind: isMistake ? "evaluation" : "refused",
     message: message.replaceAll(/\b(\w+)_\b/g, "$1") + caution,
     advice: isNoNumber
       ? `${defines} must give a number.`
-      : (noServerAdvice(message) ?? error.advice),
+      : (noServerAdvice(reason) ?? error.advice),
     place,
     trace,
   };

@@ -5,7 +5,7 @@
  * those tests reach this whole list.
  */
 import type { Analysis } from "./analysis.ts";
-import { type Argument, unsupported } from "./tree.ts";
+import { type Argument, isBeyondTlc, unsupported } from "./tree.ts";
 import { LEVELS, type Level, Uses } from "./uses.ts";
 
 const words = (text: string): readonly string[] => text.trim().split(/\s+/);
@@ -64,7 +64,11 @@ export function requireAccepted(
       const levels = ACCEPTED.get(construct);
       if (levels?.includes(level) || OF_A_SEARCH.has(construct)) return;
       const name = construct.replace(/^\$/, "");
-      unsupported(levels === undefined ? name : `${name} at the ${level} level`, place);
+      unsupported(
+        levels === undefined ? name : `${name} at the ${level} level`,
+        place,
+        isBeyondTlc(construct) ? "beyondTlc" : undefined,
+      );
     },
     foreign,
   );

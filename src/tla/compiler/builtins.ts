@@ -20,7 +20,7 @@ import {
 import { except, functionApplied, record, setOfRecords } from "./records.ts";
 import { type Context, TOP } from "./scope.ts";
 import { allBut } from "./shapes.ts";
-import { type Application, type Argument, operandAt, unsupported } from "./tree.ts";
+import { type Application, type Argument, isBeyondTlc, operandAt, unsupported } from "./tree.ts";
 import { areNumbers, equality, membership, withTypes } from "./typed-operators.ts";
 import { join } from "./types.ts";
 import type { ExpressionWriter } from "./writer.ts";
@@ -90,7 +90,11 @@ function writeBuiltin(
   }
   const write = form === null ? undefined : WRITERS[form];
   if (write === undefined)
-    return unsupported(name.startsWith("$") ? name.slice(1) : name, expression.place);
+    return unsupported(
+      name.startsWith("$") ? name.slice(1) : name,
+      expression.place,
+      isBeyondTlc(name) ? "beyondTlc" : undefined,
+    );
   return write(writer, expression, context);
 }
 

@@ -102,7 +102,9 @@ function standardCall(
   const { runtime, type, isValue } = standardOperator(definition) ?? { runtime: null };
   if (runtime === null) {
     const name = definition.name.slice(definition.name.lastIndexOf("!") + 1);
-    return unsupported(`${sourceOf(definition.body).place.module}'s ${name}`, expression.place);
+    const { module } = sourceOf(definition.body).place;
+    const isReal = module === "Reals" || module === "ProtoReals";
+    return unsupported(`${module}'s ${name}`, expression.place, isReal ? "beyondTlc" : undefined);
   }
   if (isValue) return withTypes(runtime, [], atom(`R.${runtime}`));
   const selected = runtime === "SelectSeq" ? selectedSequence(writer, expression, context) : null;

@@ -1,7 +1,12 @@
 /** TLC's configuration files (.cfg). */
-import { RefusedError } from "../engine/errors.ts";
+import { invalidModel } from "../engine/errors.ts";
 import type { WrittenValue } from "../engine/load.ts";
-import { type Token, tokensOf } from "../setup/configuration-tokens.ts";
+import {
+  ConfigurationError,
+  type Place,
+  type Token,
+  tokensOf,
+} from "../setup/configuration-tokens.ts";
 
 /** The replacement of a definition by one of the root module. */
 export interface Override {
@@ -9,6 +14,13 @@ export interface Override {
   /** The module of the replaced definition. Null for the root module and those that it extends. */
   readonly module: string | null;
   readonly target: string;
+}
+
+/** An entry that only TLC supports: `F(1) = 2`, or the keyword of a section of a later TLC. */
+export interface TlcEntry {
+  readonly text: string;
+  readonly isKeyword: boolean;
+  readonly place: Place;
 }
 
 export interface Configuration {
@@ -25,8 +37,7 @@ export interface Configuration {
   readonly postcondition: string | null;
   /** How TLC is to print states. */
   readonly alias: string | null;
-  /** The entries that only TLC supports, each with its location: `F(1) = 2`. */
-  readonly onlyForTlc: readonly string[];
+  readonly onlyForTlc: readonly TlcEntry[];
   readonly checkDeadlock: boolean;
   /** `name = value`, in the order of the file. `name = [M] value` has the key `[M]name`. */
   readonly constants: ReadonlyMap<string, WrittenValue>;
@@ -59,7 +70,7 @@ class Parser {
   readonly #names = new Map<string, readonly string[]>();
   readonly #constants = new Map<string, WrittenValue>();
   readonly #overrides: Override[] = [];
-  readonly #onlyForTlc: string[] = [];
+  readonly #onlyForTlc: TlcEntry[] = [];
   /** The text of each constant's assignment, to find conflicting ones. */
   readonly #assignments = new Map<string, string>();
   #at = 0;
@@ -107,8 +118,7 @@ class Parser {
     // A section with a list may appear again, and then continues that list.
     const names = [...(this.#names.get(section) ?? [])];
     const isOfLaterTlc = LATER_SECTIONS.has(section);
-    // `adviceOn` in model-check/custom/advice.ts reads the keyword back from this text.
-    if (isOfLaterTlc) this.#onlyForTlc.push(`${word} (${this.#location()})`);
+    if (isOfLaterTlc) this.#onlyForTlc.push({ text: word, isKeyword: true, place: this.#place() });
     if (LISTS.has(section) || isOfLaterTlc) while (!this.#isAtSection()) names.push(this.#word());
     else if (names.length > 0) this.#fail(`${word} appears twice. Keep one.`);
     else names.push(this.#word());
@@ -122,7 +132,7 @@ class Parser {
   #constant(): void {
     const start = this.#at;
     let name = this.#next();
-    const location = this.#location();
+    const place = this.#place();
     while (this.#skip("!")) name += `!${this.#word()}`;
     const operands = this.#skip("(") ? this.#values(")") : null;
     const sign = this.#next();
@@ -144,7 +154,7 @@ class Parser {
     if (sign === "<-") this.#overrides.push({ name, module, target: String(value) });
     else if (operands === null)
       this.#constants.set(module === null ? name : `[${module}]${name}`, value);
-    else this.#onlyForTlc.push(`${text} (${location})`);
+    else this.#onlyForTlc.push({ text, isKeyword: false, place });
   }
 
   #value(): WrittenValue {
@@ -195,12 +205,12 @@ class Parser {
   }
 
   /** The location of the last token that was read. */
-  #location(): string {
-    return this.#tokens[this.#at - 1]?.location ?? "";
+  #place(): Place {
+    return this.#tokens[this.#at - 1]?.place ?? { module: null, line: 1, column: 1 };
   }
 
   #fail(why: string): never {
-    throw new Error(`${this.#location()}: ${why}`);
+    throw new ConfigurationError(this.#place(), why);
   }
 }
 
@@ -223,5 +233,5 @@ function scalar(token: string): WrittenValue {
 function integer(token: string): number {
   const value = Number(token);
   if (value === (value | 0)) return value;
-  throw new RefusedError(`The number ${token} of the configuration is beyond TLC's 32 bits.`);
+  throw invalidModel(`The number ${token} of the configuration is beyond TLC's 32 bits.`);
 }

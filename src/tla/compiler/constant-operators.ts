@@ -1,5 +1,5 @@
 /** Replaces `CONSTANT F(_)` by the definition that the configuration gives it, throughout the tree. */
-import { RefusedError } from "../engine/errors.ts";
+import { invalidModel } from "../engine/errors.ts";
 import type { Override } from "./configuration.ts";
 import { type Argument, type Definition, type Id, type SpecTree, unsupported } from "./tree.ts";
 
@@ -16,10 +16,14 @@ export function replaceConstantOperators(
     if (arity === 0) continue;
     const override =
       overrides.find((each) => each.module === null && each.name === name) ??
-      unsupported(`the constant operator ${name} without ${name} <- … in the configuration`, place);
+      unsupported(
+        `the constant operator ${name} without ${name} <- … in the configuration`,
+        place,
+        "invalidModel",
+      );
     const target = findDefinition(override.target);
     if (target.parameters.length !== arity) {
-      throw new RefusedError(
+      throw invalidModel(
         `The configuration replaces ${name} by ${target.name}, which takes another number of operands.`,
       );
     }

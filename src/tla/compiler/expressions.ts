@@ -61,7 +61,7 @@ export class Expressions implements ExpressionWriter {
     switch (expression.kind) {
       case "number":
         if (expression.value > MAX_TLC_INTEGER)
-          return unsupported(`the number ${expression.value}`, expression.place);
+          return unsupported(`the number ${expression.value}`, expression.place, "beyondTlc");
         return atom(String(expression.value), "number");
       case "string":
         return atom(JSON.stringify(expression.value), "string");
@@ -69,7 +69,11 @@ export class Expressions implements ExpressionWriter {
         if (context.at === null) return unsupported("@ outside of EXCEPT", expression.place);
         return context.at;
       case "unsupported":
-        return unsupported(expression.what, expression.place);
+        return unsupported(
+          expression.what,
+          expression.place,
+          expression.isBeyondTlc && "beyondTlc",
+        );
       case "let":
         return letValue(this, expression, context);
       case "instantiated":

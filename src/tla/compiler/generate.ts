@@ -18,6 +18,7 @@
  */
 
 import { RefusedError, showLocation, UndefinedNameError } from "../engine/errors.ts";
+import { showPlace } from "../setup/configuration-tokens.ts";
 import { requireAccepted } from "./accepted.ts";
 import type { ActionCalls } from "./action-calls.ts";
 import { Actions } from "./actions.ts";
@@ -109,6 +110,7 @@ function findDefinition(
   if (definition !== undefined) return definition;
   throw new UndefinedNameError(
     `The configuration names ${name}, which module ${spec.rootModule} does not define.`,
+    { reason: { code: "undefinedName", name } },
   );
 }
 
@@ -137,8 +139,12 @@ class Generator {
     if (configuration.postcondition !== null) {
       throw new RefusedError("The configuration has a POSTCONDITION, which only TLC evaluates.");
     }
-    for (const text of configuration.onlyForTlc) {
-      throw new RefusedError(`The configuration's ${text} is not covered by the compiled engine.`);
+    for (const { text, place } of configuration.onlyForTlc) {
+      const entry = `${text} (${showPlace(place)})`;
+      throw new RefusedError(
+        `The configuration's ${entry} is not covered by the compiled engine.`,
+        { place },
+      );
     }
     this.#byName = definitionsByName(spec);
     const overrides = overriddenBy(spec, configuration.overrides, (name) => this.#definition(name));

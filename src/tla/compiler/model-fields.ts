@@ -1,6 +1,12 @@
 /** Compiles what a configuration names: the specification, invariants, properties and constraints. */
 
-import { RefusedError, SymmetryError, showLocation, UndefinedNameError } from "../engine/errors.ts";
+import {
+  invalidModel,
+  RefusedError,
+  SymmetryError,
+  showLocation,
+  UndefinedNameError,
+} from "../engine/errors.ts";
 import type { Actions } from "./actions.ts";
 import { unchanged } from "./builtins.ts";
 import type { Configuration } from "./configuration.ts";
@@ -121,6 +127,7 @@ export class ModelFields {
     if (isTemporal(this.#expressions, formula)) {
       throw new UndefinedNameError(
         `An INVARIANT or a CONSTRAINT cannot be a temporal formula (${showLocation(expression.place)}). Name it after PROPERTY.`,
+        { place: expression.place },
       );
     }
     const { analysis } = this.#expressions;
@@ -148,6 +155,7 @@ export class ModelFields {
     if (parameters.length > 0)
       throw new UndefinedNameError(
         `The configuration names ${name}, which takes arguments (${showLocation(place)}).`,
+        { place },
       );
     return { expression: applied({ kind: "definition", id }, place), context: TOP };
   }
@@ -174,7 +182,7 @@ export class ModelFields {
     }
     if (init === null && next === null) return null;
     if (init === null || next === null)
-      throw new RefusedError(
+      throw invalidModel(
         "A configuration with only one of INIT and NEXT is not covered by the compiled engine.",
       );
     const action = this.formula(next);

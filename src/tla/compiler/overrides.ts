@@ -1,5 +1,5 @@
 /** Resolves the overrides of a configuration. */
-import { RefusedError, showLocation } from "../engine/errors.ts";
+import { invalidModel, RefusedError, showLocation } from "../engine/errors.ts";
 import type { Analysis } from "./analysis.ts";
 import type { Override } from "./configuration.ts";
 import type { Definition, Expression, Id, SpecTree } from "./tree.ts";
@@ -24,7 +24,7 @@ export function overriddenBy(
       .map((id) => spec.declarations.get(id))
       .find((each) => each?.name === override.name);
     if (declared?.kind === "variable") {
-      throw new RefusedError(
+      throw invalidModel(
         `The configuration replaces the variable ${override.name}. Only a constant or a definition can be replaced.`,
       );
     }
@@ -32,7 +32,7 @@ export function overriddenBy(
     if (override.module === null && declared === undefined) definitionOf(override.name);
     for (const { id, parameters } of overridden(spec, override)) {
       if (parameters.length !== target.parameters.length) {
-        throw new RefusedError(
+        throw invalidModel(
           `The configuration replaces ${override.name} by ${override.target}, which takes another number of operands.`,
         );
       }
@@ -59,13 +59,14 @@ export function requireConstantLevels(
   for (const { name, target } of constants) {
     const replaces = `The configuration replaces the constant ${name} by ${target.name}`;
     if (target.parameters.length > 0)
-      throw new RefusedError(`${replaces}, which takes another number of operands.`);
+      throw invalidModel(`${replaces}, which takes another number of operands.`);
     if (usesVariables(target.body))
-      throw new RefusedError(`${replaces}, which uses a variable. Name a definition without one.`);
+      throw invalidModel(`${replaces}, which uses a variable. Name a definition without one.`);
   }
   for (const { place } of spec.assumptions.filter(usesVariables)) {
-    throw new RefusedError(
+    throw invalidModel(
       `With the replacements of the configuration, an ASSUME uses a variable (${showLocation(place)}).`,
+      place,
     );
   }
 }

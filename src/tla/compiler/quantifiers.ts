@@ -29,7 +29,7 @@ export function boundVariables(
   const loops: Loop[] = [];
   const bindings: (readonly [Id, Binding])[] = [];
   for (const { domain: set, isTuple, parameters } of bounds) {
-    if (set === null) return unsupported("a bound variable without a set", place);
+    if (set === null) return unsupported("a bound variable without a set", place, "beyondTlc");
     const domain = writer.value(set, context);
     if (isTuple) {
       const name = writer.output.fresh("tuple");

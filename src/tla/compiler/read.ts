@@ -1,16 +1,17 @@
 /** From SANY's XML (tla2sany.xml.XMLExporter) to the intermediate form. */
 import type { SourceLocation } from "../engine/errors.ts";
 import { spanning } from "./spans.ts";
-import type {
-  Argument,
-  Bound,
-  Declaration,
-  Definition,
-  Expression,
-  Id,
-  Operator,
-  Parameter,
-  SpecTree,
+import {
+  type Argument,
+  type Bound,
+  type Declaration,
+  type Definition,
+  type Expression,
+  type Id,
+  isBeyondTlc,
+  type Operator,
+  type Parameter,
+  type SpecTree,
 } from "./tree.ts";
 import { child, numberOf, parseElements, requireChild, type XmlElement } from "./xml.ts";
 
@@ -34,7 +35,12 @@ const UNCOVERED: ReadonlyMap<string, string> = new Map([
 const IN_LET = ["UserDefinedOpKindRef", "ModuleInstanceKindRef", "AssumeDefRef", "TheoremDefRef"];
 
 function unsupported(name: string, place: SourceLocation): Expression {
-  return { kind: "unsupported", place, what: UNCOVERED.get(name) ?? name };
+  return {
+    kind: "unsupported",
+    place,
+    what: UNCOVERED.get(name) ?? name,
+    ...(isBeyondTlc(name) && { isBeyondTlc: true }),
+  };
 }
 
 function locationOf(element: XmlElement): SourceLocation {

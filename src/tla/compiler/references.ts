@@ -35,7 +35,11 @@ export function declarationValue(
   if (declaration.kind === "variable") return variable(writer, declaration.name, context);
   const name = writer.constantNames.get(id);
   if (name === undefined)
-    return unsupported(`the constant ${declaration.name} without a value`, expression.place);
+    return unsupported(
+      `the constant ${declaration.name} without a value`,
+      expression.place,
+      "invalidModel",
+    );
   if (declaration.arity > 0)
     return unsupported(`the constant operator ${declaration.name}`, expression.place);
   return atom(name, writer.declared.get(declaration.name));

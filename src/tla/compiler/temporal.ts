@@ -9,7 +9,7 @@ import { formOf } from "./operators.ts";
 import { boundVariables } from "./quantifiers.ts";
 import { isRigid, readsNext } from "./rigidity.ts";
 import type { Context, Formula } from "./scope.ts";
-import { type Application, operandAt, unsupported } from "./tree.ts";
+import { type Application, isBeyondTlc, operandAt, unsupported } from "./tree.ts";
 import type { ExpressionWriter } from "./writer.ts";
 
 function join(kind: string, ...parts: readonly string[]): string {
@@ -33,7 +33,11 @@ function writeTemporal(writer: ExpressionWriter, given: Formula): string {
   const { name } = expression.operator;
   const connect = CONNECTIVES[form === "and" || form === "or" ? form : name];
   if (connect === undefined)
-    return unsupported(`${NAMES[name] ?? name} with a temporal formula`, expression.place);
+    return unsupported(
+      `${NAMES[name] ?? name} with a temporal formula`,
+      expression.place,
+      isBeyondTlc(name) ? "beyondTlc" : undefined,
+    );
   return connect(...listOperands(formula).map((each) => writeTemporal(writer, each)));
 }
 

@@ -44,7 +44,12 @@ export type Expression =
   | { readonly kind: "number"; readonly place: SourceLocation; readonly value: number }
   | { readonly kind: "string"; readonly place: SourceLocation; readonly value: string }
   | { readonly kind: "at"; readonly place: SourceLocation }
-  | { readonly kind: "unsupported"; readonly place: SourceLocation; readonly what: string }
+  | {
+      readonly kind: "unsupported";
+      readonly place: SourceLocation;
+      readonly what: string;
+      readonly isBeyondTlc?: true;
+    }
   | LetExpression
   | Instantiated
   | Application;
@@ -147,8 +152,32 @@ export function operandAt({ operands, place }: Application, i: number): Argument
 }
 
 /** Throws for an unsupported construct, with its name and location. */
-export function unsupported(what: string, place: SourceLocation): never {
-  throw new RefusedError(`${what} is not covered by the compiled engine (${showLocation(place)}).`);
+export function unsupported(
+  what: string,
+  place: SourceLocation,
+  code?: "invalidModel" | "beyondTlc",
+): never {
+  throw new RefusedError(
+    `${what} is not covered by the compiled engine (${showLocation(place)}).`,
+    { reason: code && { code }, place },
+  );
+}
+
+/** The constructs that no engine evaluates, by SANY's names. */
+const BEYOND_TLC: ReadonlySet<string> = new Set([
+  "$UnboundedChoose",
+  "$UnboundedExists",
+  "$UnboundedForall",
+  "DecimalNode",
+  "\\cdot",
+  "-+->",
+  "$TemporalForall",
+  "$TemporalExists",
+]);
+
+/** Whether TLC cannot evaluate a construct either. */
+export function isBeyondTlc(construct: string): boolean {
+  return BEYOND_TLC.has(construct);
 }
 
 /** The original body of a definition from an INSTANCE. */

@@ -1,5 +1,11 @@
 /** Equality, and TLC's order of values. Like TLC, both throw for values of different kinds. */
-import { EvaluationError, RefusedError, rethrowAsUncertain, uncertain } from "./errors.ts";
+import {
+  EvaluationError,
+  RefusedError,
+  rethrowAsUncertain,
+  uncertain,
+  type ValueKind,
+} from "./errors.ts";
 import { show } from "./show.ts";
 import {
   type Domain,
@@ -12,8 +18,9 @@ import {
 } from "./values.ts";
 
 /** The kind of a value in TLC's messages. */
-export function kindOf(value: Value): string {
-  if (typeof value !== "object") return typeof value === "number" ? "integer" : typeof value;
+export function kindOf(value: Value): ValueKind {
+  if (typeof value === "number") return "integer";
+  if (typeof value !== "object") return typeof value === "string" ? "string" : "boolean";
   if (value instanceof ModelValue) return "model value";
   if (value instanceof SetValue) return "set";
   if (value instanceof LazyFunction) return "function";
@@ -135,7 +142,9 @@ function equalSets(a: SetValue, b: SetValue): boolean {
     );
   }
   if (!a.isFinite || !b.isFinite) {
-    throw uncertain(`Attempted to compare ${show(a)} with ${show(b)}.`);
+    throw uncertain(`Attempted to compare ${show(a)} with ${show(b)}.`, {
+      reason: { code: "incomparable" },
+    });
   }
   if (a === b) return true;
   // Both lists are sorted and have no repeats, so equal sets agree at each position.
@@ -255,5 +264,6 @@ function incomparable(a: Value, b: Value): EvaluationError {
 function unordered(a: Value, b: Value): EvaluationError {
   return uncertain(
     `Attempted to check equality of ${kindOf(a)} ${show(a)} with ${kindOf(b)}: ${show(b)}`,
+    { reason: { code: "incomparable", left: kindOf(a) } },
   );
 }

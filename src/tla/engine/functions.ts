@@ -11,6 +11,7 @@ import {
   FunctionValue,
   forced,
   LazyFunction,
+  ModelValue,
   SetValue,
   type Value,
 } from "./values.ts";
@@ -95,6 +96,7 @@ export function apply(f: Value, x: Value): Value {
     if (isIn(x, f.domain)) return f.rule(x);
     throw new EvaluationError(
       `Attempted to apply a function on ${show(f.domain)} to argument ${show(x)}, which is not in the domain of the function.`,
+      { reason: { code: "outOfDomain", isPair: isPair(x) } },
     );
   }
   throw new EvaluationError(
@@ -169,10 +171,16 @@ function fieldFirstTime(record: Value, { name, number }: FieldName): Value {
   return value;
 }
 
+function isPair(key: Value): boolean {
+  if (!(key instanceof FunctionValue) || key.domain.kind !== "tuple") return false;
+  return key.domain.size > 1 && key.list()[0] instanceof ModelValue;
+}
+
 function outOfDomain(target: Value, key: Value): EvaluationError {
   if (target instanceof FunctionValue && target.domain.kind === "tuple") {
     return new EvaluationError(
       `Attempted to access index ${show(key)} of tuple\n${show(target)}\nwhich is out of bounds.`,
+      { reason: { code: "outOfBounds", isZero: key === 0 } },
     );
   }
   if (target instanceof FunctionValue && target.domain.kind === "record") {
@@ -180,8 +188,16 @@ function outOfDomain(target: Value, key: Value): EvaluationError {
       `Attempted to access nonexistent field ${show(key)} of record\n${show(target)}`,
     );
   }
+  const hasKeys = target instanceof FunctionValue && target.domain.size > 0;
   return new EvaluationError(
     `Attempted to apply function:\n${show(target)}\nto argument ${show(key)}, which is not in the domain of the function.`,
+    {
+      reason: {
+        code: "outOfDomain",
+        ...(hasKeys && { firstKey: show(target.domain.key(0)) }),
+        isPair: isPair(key),
+      },
+    },
   );
 }
 

@@ -70,7 +70,9 @@ export function hashLane(value: Value): number {
   if (value instanceof ModelValue) return hashNumber(value.index, 0x3243f6a9);
   if (value instanceof LazyFunction) {
     if (value.forced !== null) return hashLane(value.forced);
-    throw uncertain("Attempted to compare a function whose domain cannot be listed.");
+    throw uncertain("Attempted to compare a function whose domain cannot be listed.", {
+      reason: { code: "incomparable" },
+    });
   }
   if (!value.hashed) {
     value.lane1 = hashParts(value);

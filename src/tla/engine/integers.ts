@@ -1,4 +1,6 @@
 /** Naturals and Integers, with TLC's 32 bits. */
+
+import { kindOf } from "./compare.ts";
 import { EvaluationError } from "./errors.ts";
 import { show } from "./show.ts";
 import type { Value } from "./values.ts";
@@ -8,6 +10,7 @@ export function integer(value: Value, operator: string): number {
   if (typeof value === "number") return value;
   throw new EvaluationError(
     `An argument of ${operator} should be an integer, but instead it is:\n${show(value)}`,
+    { reason: { code: "notInteger", operator, found: kindOf(value) } },
   );
 }
 

@@ -1,5 +1,5 @@
 /** Loads compiled text and the constants of a configuration as a running spec, without a file. */
-import { EvaluationError, RefusedError } from "./errors.ts";
+import { EvaluationError, invalidModel } from "./errors.ts";
 import { setOf } from "./listed-set.ts";
 import type { Model } from "./model.ts";
 import * as R from "./runtime.ts";
@@ -112,6 +112,6 @@ function valueOfConstant(name: string, value: () => Value): Value {
     return value();
   } catch (error) {
     if (!(error instanceof EvaluationError)) throw error;
-    throw new RefusedError(`The configuration's value of ${name} is invalid. ${error.message}`);
+    throw invalidModel(`The configuration's value of ${name} is invalid. ${error.message}`);
   }
 }

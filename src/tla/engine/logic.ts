@@ -1,6 +1,13 @@
 /** Truth, quantifiers, sets by comprehension, CHOOSE. */
 import { isOrderCertain } from "./choice-order.ts";
-import { EvaluationError, RefusedError, rethrowAsUncertain, uncertain } from "./errors.ts";
+import { kindOf } from "./compare.ts";
+import {
+  EvaluationError,
+  parseLocation,
+  RefusedError,
+  rethrowAsUncertain,
+  uncertain,
+} from "./errors.ts";
 import { Interval } from "./intervals.ts";
 import { ListedSet, setOf } from "./listed-set.ts";
 import { RuleSet } from "./rule-sets.ts";
@@ -11,7 +18,9 @@ import { SetValue, type Value } from "./values.ts";
 /** The value as TRUE or FALSE; throws where it is neither. */
 export function truth(value: Value): boolean {
   if (typeof value === "boolean") return value;
-  throw new EvaluationError(`Attempted to evaluate ${show(value)}, not a boolean, as one.`);
+  throw new EvaluationError(`Attempted to evaluate ${show(value)}, not a boolean, as one.`, {
+    reason: { code: "notBoolean", found: kindOf(value) },
+  });
 }
 
 /**
@@ -78,6 +87,7 @@ export function choose(set: Value, holds: (x: Value) => boolean, where: string):
       if (ownChoices.places?.add(where)) return chosen;
       throw new RefusedError(
         `The CHOOSE at ${where} has more than one witness, ${show(chosen)} and ${show(x)}, and it is not known which one TLC takes.`,
+        { place: parseLocation(where) },
       );
     }
     if (ownChoices.places?.has(where)) return x;
@@ -86,6 +96,7 @@ export function choose(set: Value, holds: (x: Value) => boolean, where: string):
   if (chosen !== undefined) return chosen;
   throw new EvaluationError(
     `Attempted to compute the value of an expression of form\nCHOOSE x \\in S: P, but no element of S satisfied P.\n${where}`,
+    { place: parseLocation(where) },
   );
 }
 
@@ -158,7 +169,9 @@ export function assignedSoFar(state: Record<string, Value | undefined>): typeof 
 
 /** No arm of a CASE was true. */
 export function noCase(where: string): never {
-  throw new EvaluationError(`Attempted to evaluate a CASE with no conditions true.\n${where}`);
+  throw new EvaluationError(`Attempted to evaluate a CASE with no conditions true.\n${where}`, {
+    place: parseLocation(where),
+  });
 }
 
 /** The value of a primed variable. Throws if the step has not assigned it yet. */
@@ -166,5 +179,6 @@ export function primed(value: Value | undefined, variable: string): Value {
   if (value !== undefined) return value;
   throw new UnassignedError(
     `In evaluation, the identifier ${variable} is either undefined or not an operator.`,
+    { reason: { code: "unassignedVariable", name: variable } },
   );
 }

@@ -146,6 +146,7 @@ export class RuleSet extends SetValue {
       if (!(error instanceof EvaluationError)) throw error;
       throw new RefusedError(
         `A set that TLC does not list, of elements that cannot be compared, is not covered by the compiled engine. ${error.message}`,
+        error.facts,
       );
     }
   }
@@ -168,6 +169,7 @@ function integers(name: string, contains: (candidate: number) => boolean): SetVa
       if (isUntypedModelValue(candidate)) return false;
       throw uncertain(
         `Attempted to check if the value ${show(candidate)} is an element of ${name}.`,
+        { reason: { code: "notInIntegers", set: name } },
       );
     },
   );

@@ -10,7 +10,7 @@
  */
 
 import type { Helpers, VisitedBatch } from "./batch.ts";
-import { EvaluationError, RefusedError } from "./errors.ts";
+import { type ErrorFacts, EvaluationError, parseLocation, RefusedError } from "./errors.ts";
 import { currentStep } from "./failed-conjuncts.ts";
 import { LivenessChecker, type LivenessFault, type Loop } from "./liveness/checker.ts";
 import { StateGraph } from "./liveness/graph.ts";
@@ -49,6 +49,8 @@ export interface Violation {
   readonly kind: "assumption" | "invariant" | "property" | "deadlock" | "error";
   /** The name of the invariant or property. For an error or an assumption, the message. */
   readonly name: string;
+  /** Only an error or an assumption has them. */
+  readonly facts?: ErrorFacts;
   readonly trace: readonly TakenStep[];
   /** Only a violation of liveness has one. */
   readonly loop?: Loop;
@@ -153,7 +155,8 @@ class Search {
 
   #describe(found: Found | LivenessFault): Violation {
     if ("trace" in found) return { kind: "property", ...found };
-    return { kind: found.kind, name: found.name, trace: this.#trace(found) };
+    const { kind, name, facts } = found;
+    return { kind, name, ...(facts && { facts }), trace: this.#trace(found) };
   }
 
   #progress(): Progress {
@@ -176,7 +179,7 @@ class Search {
     if (broken < 0) return null;
     const location = this.#model.places[`ASSUME ${broken + 1}`] ?? `number ${broken + 1}`;
     const name = `An ASSUME or AXIOM is false (${location}): change it, or the constants in the configuration.`;
-    return { kind: "assumption", name, choice: null };
+    return { kind: "assumption", name, facts: { place: parseLocation(location) }, choice: null };
   }
 
   #initialStates(): Found | null {
@@ -297,23 +300,31 @@ class Search {
 
   /** An evaluation error is a result, as in TLC. An uncertain one makes the model unsupported. */
   #errorFound(error: unknown): Found {
+    // Compiled code recurses on JavaScript's stack, so an overflow is an error of the model. Any
+    // other error of JavaScript is not a result, and is passed on.
+    const isTooDeep = error instanceof RangeError && error.message.includes("call stack");
+    const met = isTooDeep
+      ? new EvaluationError("A recursion of the model does not end, or is too deep.")
+      : error;
+    if (!(met instanceof EvaluationError || met instanceof RefusedError)) throw met;
+
     const name = this.#liveness?.isInFairness ? "the fairness" : this.#visitor.evaluating;
     const location = this.#model.places[name];
     const where = location === undefined ? `module ${this.#model.name}` : `${name}, ${location}`;
-    const withLocation = (message: string) => new RefusedError(`${message} It is met in ${where}.`);
-    if (error instanceof RefusedError) throw withLocation(error.message);
-    // Compiled code recurses on JavaScript's stack, so an overflow is an error of the model. Any
-    // other error but an `EvaluationError` is not a result, and is passed on.
-    const isTooDeep = error instanceof RangeError && error.message.includes("call stack");
-    if (!isTooDeep && !(error instanceof EvaluationError)) throw error;
-    if (error instanceof EvaluationError && !error.isCertain)
-      throw withLocation(
-        `${error.message}\nIt is not certain that TLC meets this error, so the expression is not covered by the compiled engine.`,
-      );
-    const why = isTooDeep
-      ? "A recursion of the model does not end, or is too deep."
-      : error.message;
-    return { kind: "error", name: `${why}\nIt is met in ${where}.`, choice: null };
+    const { message } = met;
+    const isUncertain = met instanceof EvaluationError && !met.isCertain;
+    const facts = {
+      reason: met.facts.reason,
+      place: met.facts.place ?? parseLocation(location),
+      definition: location && name,
+      original: { message, isUncertain },
+    };
+    if (met instanceof EvaluationError && met.isCertain)
+      return { kind: "error", name: `${message}\nIt is met in ${where}.`, facts, choice: null };
+    const doubt = isUncertain
+      ? "\nIt is not certain that TLC meets this error, so the expression is not covered by the compiled engine."
+      : "";
+    throw new RefusedError(`${message}${doubt} It is met in ${where}.`, facts);
   }
 
   /** The states from an initial one to the violation. The plain code generates them again. */

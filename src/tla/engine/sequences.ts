@@ -4,6 +4,8 @@
  * them may append to the array. A shorter one keeps sharing it if it appends the same value, and
  * otherwise gets its own copy.
  */
+
+import { kindOf } from "./compare.ts";
 import { tupleDomain } from "./domains.ts";
 import { EvaluationError, uncertain } from "./errors.ts";
 import { EMPTY_TUPLE, isShallowEqual, tuple } from "./functions.ts";
@@ -16,7 +18,8 @@ export function sequence(value: Value, operator: string): FunctionValue {
   if (found instanceof FunctionValue && found.domain.kind === "tuple") return found;
   const message = `The argument of ${operator} should be a sequence, but instead it is:\n${show(value)}`;
   // Some operators of TLC take a string for a sequence.
-  throw typeof value === "string" ? uncertain(message) : new EvaluationError(message);
+  const facts = { reason: { code: "notSequence", operator, found: kindOf(value) } } as const;
+  throw typeof value === "string" ? uncertain(message, facts) : new EvaluationError(message, facts);
 }
 
 export function Len(given: Value): number {
@@ -122,6 +125,7 @@ export function selectInto(chosen: Value[], s: Value, test: (element: Value) => 
     if (typeof isChosen !== "boolean") {
       throw new EvaluationError(
         `The test of SelectSeq gave ${show(isChosen)}, which is not a boolean.`,
+        { reason: { code: "notBoolean" } },
       );
     }
     if (isChosen) chosen.push(element);

@@ -1,4 +1,6 @@
 /** Membership, elements and size, for every representation of a set. */
+
+import { kindOf } from "./compare.ts";
 import { domainOf, tupleDomain } from "./domains.ts";
 import { EvaluationError, uncertain } from "./errors.ts";
 import { Interval } from "./intervals.ts";
@@ -55,7 +57,9 @@ export function requireListable(set: Value): void {
 /** Cardinality(set). */
 export function Cardinality(set: Value): number {
   if (set instanceof SetValue && set.isFinite) return set.size;
-  throw new EvaluationError(`Attempted to compute cardinality of the value ${show(set)}.`);
+  throw new EvaluationError(`Attempted to compute cardinality of the value ${show(set)}.`, {
+    reason: { code: "noCardinality", found: kindOf(set) },
+  });
 }
 
 /** IsFiniteSet(set). A set that cannot be listed may still be finite: `{n \in Nat : n < 2}`. */

@@ -127,7 +127,9 @@ export type Constants = ReadonlyMap<string, Value>;
 export function constant(constants: Constants, name: string): Value {
   const value = constants.get(name);
   if (value === undefined) {
-    throw new EvaluationError(`The constant parameter ${name} is not assigned a value.`);
+    throw new EvaluationError(`The constant parameter ${name} is not assigned a value.`, {
+      reason: { code: "unassignedConstant", name },
+    });
   }
   return value;
 }

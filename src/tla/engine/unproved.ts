@@ -1,3 +1,4 @@
+import { EvaluationError, SpecError } from "./errors.ts";
 import { SPEC_EDITS } from "./generated/edits.ts";
 import type { SpecEdits } from "./spec.ts";
 
@@ -16,22 +17,20 @@ function isUnedited({ edited, ignored }: SpecEdits): boolean {
   return edited.length + ignored.length === 0;
 }
 
-/** How an error begins if the spec cannot be evaluated. Its class does not cross threads. */
-export const SPEC_HAS_NO_VALUE = "the compiled spec has no value";
-
 /** How a new constant of the spec gets a value in all models and all checks of traces at once. */
 export function adviseOnConstant(name: string): string {
   return `If it is no set of servers, write a definition with its value in place of the CONSTANT: ${name} == …. See docs/change-the-spec.md#a-new-constant.`;
 }
 
-/** One line that names the edits, if the error is from evaluating an edited spec. Otherwise null. */
+/** One line that names the edits, if the error or its cause is from evaluating an edited spec. */
 export function blameEdits(error: unknown): string | null {
   if (!(error instanceof Error)) return null;
-  if (error.name !== "EvaluationError" && !error.message.startsWith(SPEC_HAS_NO_VALUE)) return null;
+  const cause = error instanceof EvaluationError ? error : error.cause;
+  if (!(cause instanceof SpecError)) return null;
   // A declaration is not among the edits, and `model` reads the spec without a build.
-  const [, constant] = /constant parameter (\w+) is not assigned/.exec(error.message) ?? [];
-  if (constant !== undefined)
-    return `The constant ${constant} of the spec has no value. ${adviseOnConstant(constant)}`;
+  const { reason } = cause.facts;
+  if (reason?.code === "unassignedConstant")
+    return `The constant ${reason.name} of the spec has no value. ${adviseOnConstant(reason.name)}`;
   if (SPEC_EDITS.edited.length === 0) return null;
 
   const problem = error.message.replaceAll("\n", " ").replace(/\.$/, "");

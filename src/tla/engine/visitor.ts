@@ -369,6 +369,7 @@ export class Visitor {
       if (value === undefined) {
         throw new EvaluationError(
           `Successor state is not completely specified by action ${currentStep.action} of the next-state relation. The following variable is not assigned: ${name}.`,
+          { reason: { code: "incompleteStep", action: currentStep.action, variables: [name] } },
         );
       }
       // A lazy value may depend on variables that change later.

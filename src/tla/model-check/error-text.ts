@@ -2,6 +2,7 @@
  * Rewrites the errors of TLC and its parser: the location comes first, and stack traces are
  * dropped.
  */
+import type { ErrorFacts, Reason } from "../engine/errors.ts";
 
 /** Lines about the parser itself, which say neither what is wrong nor where. */
 const PARSER_NOISE =
@@ -78,4 +79,35 @@ export function plainErrorText(text: string): string {
       /^Assumption (\w+\.tla, .*) is false\.$/m,
       "The ASSUME at $1 is false: change the constants in the configuration, or the ASSUME.",
     );
+}
+
+/** Reads from an error of TLC what the compiled engine knows of its own errors. */
+export function readFacts(problem: string): ErrorFacts {
+  const [, definition] = /Evaluating (?:invariant|action property) (\w+)/.exec(problem) ?? [];
+  return { reason: readReason(problem), definition };
+}
+
+const NAMED_REASONS = [
+  ["undefinedName", /(\w+) specified in the configuration file\s+is not defined/],
+  ["unassignedConstant", /constant parameter (\w+) is not assigned a value/],
+  ["unassignedVariable", /(\w+'?) is either undefined or not an operator/],
+] as const;
+
+function readReason(problem: string): Reason | undefined {
+  for (const [code, pattern] of NAMED_REASONS) {
+    const [, name] = pattern.exec(problem) ?? [];
+    if (name !== undefined) return { code, name };
+  }
+  const [, names] =
+    /variables? (?:is|are) not (?:assigned|defined): (\w+(?:, \w+)*)/.exec(problem) ?? [];
+  const [, action = ""] = /specified by action (\w+) /.exec(problem) ?? [];
+  return names === undefined
+    ? undefined
+    : { code: "incompleteStep", action, variables: names.split(", ") };
+}
+
+/** Whether TLC has failed at one of these keywords, or has taken it for a name that the spec lacks. */
+export function isAboutKeyword(problem: string, keywords: readonly string[]): boolean {
+  if (keywords.length === 0 || !problem.includes("configuration file")) return false;
+  return problem.includes("expecting") || keywords.some((each) => problem.includes(each));
 }

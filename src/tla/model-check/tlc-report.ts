@@ -1,5 +1,7 @@
 /** Collects TLC's messages into the report of one run. */
-import { parserErrorText, plainErrorText } from "./error-text.ts";
+
+import type { ErrorFacts } from "../engine/errors.ts";
+import { parserErrorText, plainErrorText, readFacts } from "./error-text.ts";
 import { TLC_CODE, type TlcMessage, TlcMessageReader } from "./tlc-messages.ts";
 import type { CountedLabels } from "./untaken-actions.ts";
 
@@ -42,6 +44,8 @@ export interface TlcReport {
   readonly violated: string | null;
   /** Null unless the result is `error`. */
   readonly problem: string | null;
+  /** What is known of the problem. */
+  readonly facts?: ErrorFacts | undefined;
   /** TLC's warnings, without duplicates. */
   readonly warnings?: readonly string[];
   readonly counterexample: readonly PrintedState[];
@@ -84,6 +88,8 @@ const NOISE =
 
 /** A warning about the flags that we chose. */
 const ABOUT_JAVA = /garbage collector/;
+
+const NOT_PARSED: ErrorFacts = { reason: { code: "notParsed" } };
 
 /** How many lines outside of messages are kept, to explain a failure. */
 const KEPT_LINES = 30;
@@ -225,10 +231,12 @@ export class TlcReportBuilder {
     const isBroken = this.#problems.length > 0 || (lacksSuccess && !this.#failed);
     let result: TlcReport["result"] = this.#failed ? "fail" : "pass";
     if (isBroken) result = "error";
+    const problem = isBroken ? this.#problem(exitCode, this.#other.join("\n")) : null;
     return {
       result,
       violated: this.#violated,
-      problem: isBroken ? this.#problem(exitCode, this.#other.join("\n")) : null,
+      problem,
+      ...(problem !== null && { facts: this.#isUnparsed ? NOT_PARSED : readFacts(problem) }),
       warnings: [...this.#warnings],
       counterexample: this.#states,
       distinctStates: this.#counts?.distinctStates ?? null,

@@ -4,6 +4,7 @@ import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { type Configuration, parseConfiguration } from "../compiler/configuration.ts";
 import { findUnchecked, type Unchecked } from "../edits/unchecked.ts";
+import type { ErrorFacts } from "../engine/errors.ts";
 import { specFolders } from "../setup/spec-folders.ts";
 import { type CounterexampleStep, explain } from "./counterexample.ts";
 import { describeModel } from "./describe-model.ts";
@@ -11,6 +12,9 @@ import type { Model } from "./manifest.ts";
 import { NO_FAIR_BEHAVIOR } from "./texts/warnings.ts";
 import type { TlcReport } from "./tlc-report.ts";
 import { findUnusedOverrides } from "./unused-overrides.ts";
+
+/** The key of what is known of an engine's error. As a symbol, it stays out of the JSON report. */
+export const ERROR_FACTS = Symbol("the facts of the error");
 
 /** The verdict on one model. */
 export interface ModelVerdict {
@@ -47,6 +51,7 @@ export interface ModelVerdict {
   readonly ok: boolean;
   /** Each difference from the manifest. */
   readonly problems: readonly string[];
+  readonly [ERROR_FACTS]?: ErrorFacts;
   /** Empty unless a property is violated. */
   readonly counterexample: readonly CounterexampleStep[];
   /** For a model for edits: the last state of the counterexample, in TLA+. */
@@ -112,6 +117,7 @@ export function verdictOnModel(model: Model, measured: Measured): ModelVerdict {
     ...(ofCounts.length > 0 && { countsDiffer: true }),
     ok: problems.length === 0,
     problems,
+    ...(report.facts && { [ERROR_FACTS]: report.facts }),
     counterexample: explain(report.counterexample),
     ...(model.isForEdits && lastState && { lastState }),
   };

@@ -6,6 +6,7 @@ import {
   applied,
   type Bound,
   type Expression,
+  isBeyondTlc,
 } from "../compiler/tree.ts";
 import type { SourceLocation } from "../engine/errors.ts";
 import { mistake, unread } from "./mistake.ts";
@@ -218,7 +219,14 @@ export class Expressions {
    * rejects it only if it is used. levels.ts still checks the construct, and finds it in `hidden`.
    */
   markUnsupported(application: Application, what: string): Expression {
-    const expression = { kind: "unsupported", place: application.place, what } as const;
+    const { operator, place } = application;
+    const isBeyond = operator.kind === "builtin" && isBeyondTlc(operator.name);
+    const expression: Expression = {
+      kind: "unsupported",
+      place,
+      what,
+      ...(isBeyond && { isBeyondTlc: true }),
+    };
     this.tables.hidden.set(expression, application);
     return expression;
   }

@@ -15,8 +15,47 @@ export class MistakeError extends Error {
   }
 }
 
+/** Why a name may be unknown, with the advice for that. */
+export type NameHint = { readonly advice: string } & (
+  | { readonly kind: "definedLater"; readonly line: number }
+  | { readonly kind: "standard"; readonly module: string }
+  | { readonly kind: "unknownSymbol" | "unknownWord" | "other" }
+);
+
 /** A name has no definition. */
-export class UnknownNameError extends MistakeError {}
+export class UnknownNameError extends MistakeError {
+  readonly symbol: string;
+  readonly hint: NameHint;
+
+  constructor(place: SourceLocation, symbol: string, hint: NameHint) {
+    super(place, `${showSymbol(symbol)} is not defined.`, hint.advice);
+    this.symbol = symbol;
+    this.hint = hint;
+  }
+}
+
+/** A name as a sentence begins with it. */
+export function showSymbol(symbol: string): string {
+  return symbol === "-." ? "The minus sign" : symbol;
+}
+
+/** A name is defined a second time. */
+export class DuplicateNameError extends MistakeError {
+  readonly symbol: string;
+
+  /** @param where the place of its first definition, in words */
+  constructor(place: SourceLocation, symbol: string, where: string) {
+    super(place, `${symbol} is already defined in ${where}.`, "Choose another name.");
+    this.symbol = symbol;
+  }
+}
+
+/** No rule of the grammar takes this token here. */
+export class UnexpectedTokenError extends MistakeError {
+  constructor(place: SourceLocation, token: string, advice: string | null) {
+    super(place, `${token} is not expected here.`, advice);
+  }
+}
 
 /** A module names another one, which was not found. */
 export class MissingModuleError extends MistakeError {
@@ -30,7 +69,7 @@ export class UnreadError extends RefusedError {
   readonly what: string;
 
   constructor(what: string, place: SourceLocation) {
-    super(`${what} is not covered by the compiled engine (${showLocation(place)}).`);
+    super(`${what} is not covered by the compiled engine (${showLocation(place)}).`, { place });
     this.what = what;
   }
 }

@@ -1,7 +1,7 @@
 /** Explains a name that is unknown, or has the wrong number of operands. */
 import { closestName } from "../../support/suggest.ts";
 import type { SourceLocation } from "../engine/errors.ts";
-import { MistakeError, UnknownNameError } from "./mistake.ts";
+import { MistakeError, type NameHint, UnknownNameError } from "./mistake.ts";
 import type { Scope } from "./names.ts";
 import { FOREIGN_OPERATORS } from "./precedence.ts";
 import { standardModuleOf } from "./standard-modules.ts";
@@ -15,12 +15,11 @@ export function unknownName(
   scope: Scope,
   module: Syntax,
 ): MistakeError {
-  const shown = name === "-." ? "The minus sign" : name;
-  const advice = adviceOnName(name, place, scope, module);
-  return new UnknownNameError(place, `${shown} is not defined.`, advice);
+  return new UnknownNameError(place, name, findHint(name, place, scope, module));
 }
 
-function adviceOnName(name: string, place: SourceLocation, scope: Scope, module: Syntax): string {
+function findHint(name: string, place: SourceLocation, scope: Scope, module: Syntax): NameHint {
+  const other = (advice: string): NameHint => ({ kind: "other", advice });
   // The first advice that fits wins. The module's own names come before guesses at what was meant.
   const units = module.parts.map((unit) =>
     unit.type === "local_definition" ? (unit.parts[0] ?? unit) : unit,
@@ -30,27 +29,39 @@ function adviceOnName(name: string, place: SourceLocation, scope: Scope, module:
       ? parts.some((part) => part.token.text === name)
       : type.endsWith("_definition") && token.text === name,
   );
-  if (unit !== undefined && unit.place.line > place.line)
-    return `It is defined in line ${unit.place.line}. Move that above this line.`;
+  if (unit !== undefined && unit.place.line > place.line) {
+    const { line } = unit.place;
+    const advice = `It is defined in line ${line}. Move that above this line.`;
+    return { kind: "definedLater", line, advice };
+  }
   // Its definition has begun, but the name is not known yet. So this use is inside that definition.
   if (unit?.type === "operator_definition") {
     // The parts between the name and `==` are the parameters.
     const blanks = unit.parts.slice(1, -2).map(() => "_");
-    if (blanks.length === 0) return `${name} cannot be defined by itself.`;
-    return `To let it call itself, write RECURSIVE ${name}(${blanks.join(", ")}) above it.`;
+    if (blanks.length === 0) return other(`${name} cannot be defined by itself.`);
+    return other(`To let it call itself, write RECURSIVE ${name}(${blanks.join(", ")}) above it.`);
   }
   const standard = standardModuleOf(name);
-  if (standard !== undefined) return `Add ${standard} to EXTENDS, in the module's second line.`;
+  if (standard !== undefined) {
+    const advice = `Add ${standard} to EXTENDS, in the module's second line.`;
+    return { kind: "standard", module: standard, advice };
+  }
   const foreign = FOREIGN_OPERATORS.get(name) ?? FOREIGN_WORDS.get(name);
-  if (foreign !== undefined) return foreign;
+  if (foreign !== undefined) return other(foreign);
   // For a symbol such as `++`, a similar spelling would be no help.
-  if (!/^\w/.test(name)) return "Define it, or extend the module that does.";
+  if (!/^\w/.test(name))
+    return { kind: "unknownSymbol", advice: "Define it, or extend the module that does." };
   const closest = closestName(
     name,
     [...scope.names()].filter((each) => /^\w/.test(each)),
   );
-  if (closest !== null) return `Did you mean ${closest}?`;
-  return `Define it above, or bind it with \\E ${name} \\in S :. For a string, write "${name}".`;
+  if (closest !== null) return other(`Did you mean ${closest}?`);
+  return { kind: "unknownWord", advice: `Define it above, or ${adviseToBind(name)}` };
+}
+
+/** The ways to use a word without a definition. */
+export function adviseToBind(name: string): string {
+  return `bind it with \\E ${name} \\in S :. For a string, write "${name}".`;
 }
 
 export function wrongOperandCount(

@@ -9,7 +9,7 @@ import type {
   Parameter,
 } from "../compiler/tree.ts";
 import type { SourceLocation } from "../engine/errors.ts";
-import { mistake } from "./mistake.ts";
+import { DuplicateNameError } from "./mistake.ts";
 import { BUILTINS } from "./operator-table.ts";
 
 interface Named {
@@ -55,8 +55,7 @@ export class Scope {
     if (known !== undefined) {
       const { module, line } = known.place;
       const where = module === place.module ? `line ${line}` : `module ${module}`;
-      const message = `${name} is already defined in ${known.place === NOWHERE ? "TLA+" : where}.`;
-      mistake(place, message, "Choose another name.");
+      throw new DuplicateNameError(place, name, known.place === NOWHERE ? "TLA+" : where);
     }
     this.own.set(name, meaning);
   }

@@ -1,22 +1,21 @@
 /** Finds `f[x]' = e`. It is correct TLA+, but gives `f` no next value, so an engine fails on it. */
+
+import type { ErrorFacts } from "../engine/errors.ts";
 import { MistakeError, UnreadError } from "./mistake.ts";
 import type { ModuleTexts } from "./modules.ts";
 import { type Token, tokensOf } from "./tokens.ts";
-
-/** The name of the variable, in the errors of both engines. */
-const UNASSIGNED = /(\w+)'? is either undefined or not an operator/;
 
 /** How far after the variable's name the `=` is looked for, in tokens. */
 const MAX_TOKENS_AHEAD = 40;
 
 /** The mistake behind an engine's error. Null if the error has another cause. */
 export function primedPartIn(
-  problem: string,
+  { reason }: ErrorFacts,
   modules: readonly string[],
   textOf: ModuleTexts,
 ): MistakeError | null {
-  const name = UNASSIGNED.exec(problem)?.[1];
-  if (name === undefined) return null;
+  if (reason?.code !== "unassignedVariable") return null;
+  const name = reason.name.replace(/'$/, "");
   // The error gives only the name. So this reports the first such assignment, which may be in
   // another action than the one that failed.
   for (const module of modules) {

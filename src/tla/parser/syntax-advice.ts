@@ -3,7 +3,7 @@
  * already, so a wrong guess here gives only poor advice. The *wrong* token is the first that the
  * grammar could not take. The mistake itself is often a few tokens before it.
  */
-import { MistakeError } from "./mistake.ts";
+import { MistakeError, UnexpectedTokenError } from "./mistake.ts";
 import { INFIX, PREFIX } from "./operator-table.ts";
 import type { Token } from "./tokens.ts";
 
@@ -132,7 +132,7 @@ class Failure {
   }
 
   #unexpected(advice: string | null, token = this.#wrong): MistakeError {
-    return at(token, `${token.text} is not expected here.`, advice);
+    return new UnexpectedTokenError(token.place, token.text, advice);
   }
 
   /** The indexes of the wrong token and of a few before it in its line, the nearest first. */

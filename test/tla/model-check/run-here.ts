@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import type { Command } from "../../../src/cli/command.ts";
 import { modelCommand } from "../../../src/cli/model/model.ts";
+import { runWithStreams } from "../../support/run-with-streams.ts";
 
 interface Output {
   readonly code: number;
@@ -30,5 +31,5 @@ export async function run(command: Command, args: readonly string[]): Promise<Ou
     env: process.env,
     color: false,
   };
-  return { code: await command.run(args, io), stdout };
+  return { code: await runWithStreams(command, args, io), stdout };
 }

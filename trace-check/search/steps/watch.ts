@@ -4,7 +4,6 @@
 
 import { EvaluationError, RefusedError } from "../../../src/tla/engine/errors.ts";
 import type { State } from "../../../src/tla/engine/spec.ts";
-import { SPEC_HAS_NO_VALUE } from "../../../src/tla/engine/unproved.ts";
 import type { TraceEvent, TraceHeader } from "../../../src/trace/format.ts";
 import type { TraceToCheck } from "../../read/files/traces.ts";
 import { type DecodedEvent, decodeEvent, eventRecord } from "../../read/steps/event-records.ts";
@@ -92,8 +91,8 @@ export class Watch {
       return null;
     } catch (error) {
       if (!(error instanceof EvaluationError || error instanceof RefusedError)) throw error;
-      const problem = `${SPEC_HAS_NO_VALUE} on ${this.#name}, saying:\n${error.message}`;
-      throw new EngineError(problem);
+      const problem = `the compiled spec has no value on ${this.#name}, saying:\n${error.message}`;
+      throw Object.assign(new EngineError(problem), { cause: error });
     }
   }
 }

@@ -9,6 +9,7 @@ import {
   type RandomCoverage,
 } from "../../../tla/model-check/first/random/random-search.ts";
 import { SITUATIONS } from "../../../tla/model-check/first/situations.ts";
+import { ERROR_FACTS } from "../../../tla/model-check/verdict.ts";
 import { counted, withCommas } from "../../progress.ts";
 import type { UncheckedEdit } from "./other-checks.ts";
 import type { Run } from "./search.ts";
@@ -147,13 +148,10 @@ function weighSigns(broken: readonly string[]): string {
 
 /** What to do about a search that has no result, or has missed a situation. */
 function adviseOnGap({ model, verdict, unreached }: Run): string[] {
-  const [, variables] =
-    /variables? (?:is|are) not (?:assigned|defined): (\w+(?:, \w+)*)/.exec(
-      verdict.problems[0] ?? "",
-    ) ?? [];
-  if (variables !== undefined)
+  const reason = verdict[ERROR_FACTS]?.reason;
+  if (reason?.code === "incompleteStep")
     return [
-      `  A step gives no next value to ${variables}. Look at UNCHANGED in each branch of the definitions that you have edited.`,
+      `  A step gives no next value to ${reason.variables.join(", ")}. Look at UNCHANGED in each branch of the definitions that you have edited.`,
     ];
   if (unreached.length === 0) return [];
   return [

@@ -11,6 +11,7 @@ import type { SpecEdits } from "../../../tla/model-check/first/spec-edits.ts";
 import { folderOf, type Model } from "../../../tla/model-check/manifest.ts";
 import {
   describeUntaken,
+  ERROR_FACTS,
   type ModelVerdict,
   readConfiguration,
 } from "../../../tla/model-check/verdict.ts";
@@ -107,11 +108,9 @@ function* withFurtherSearch(
 }
 
 /** A stricter property that has no value in the edited spec does not hold either. */
-function findBroken({ violated, result, problems }: ModelVerdict, model: Model): string | null {
+function findBroken(verdict: ModelVerdict, model: Model): string | null {
   const { invariants, properties } = readConfiguration(model, folderOf(model));
-  const [, failing] =
-    /(?:is met in|Evaluating (?:invariant|action property)) (\w+)/.exec(problems[0] ?? "") ?? [];
-  const name = result === "error" ? failing : violated;
+  const name = verdict.result === "error" ? verdict[ERROR_FACTS]?.definition : verdict.violated;
   return [...invariants, ...properties].find((each) => each === name && isStricter(each)) ?? null;
 }
 

@@ -150,8 +150,8 @@ export class Design {
       if (error instanceof RangeError && error.message.includes("call stack"))
         mistake(place, `A recursion in ${running()} does not end.`, "Give it a last case.");
       if (!(error instanceof EvaluationError || error instanceof RefusedError)) throw error;
-      const primed = primedPartIn(error.message, [this.#root], (name) => this.#modules[name]);
-      const { message, advice } = explainedEvaluation(error.message);
+      const primed = primedPartIn(error.facts, [this.#root], (name) => this.#modules[name]);
+      const { message, advice } = explainedEvaluation(error.message, error.facts);
       throw primed ?? new MistakeError(place, `In ${running()}: ${message}`, advice ?? NO_VALUE);
     }
   }

@@ -159,12 +159,14 @@ export function exploreCompiled(
   }
 }
 
-function resultOf(violation: Violation | null): Pick<TlcReport, "result" | "violated" | "problem"> {
+function resultOf(
+  violation: Violation | null,
+): Pick<TlcReport, "result" | "violated" | "problem" | "facts"> {
   if (violation === null) return { result: "pass", violated: null, problem: null };
   switch (violation.kind) {
     case "error":
     case "assumption":
-      return { result: "error", violated: null, problem: violation.name };
+      return { result: "error", violated: null, problem: violation.name, facts: violation.facts };
     case "deadlock":
       return { result: "fail", violated: "Deadlock", problem: null };
     case "invariant":
@@ -202,7 +204,7 @@ function simulateBehaviours(
       if (violated !== null) violation = { kind: "property", name: violated, trace };
     } catch (error) {
       if (!(error instanceof EvaluationError)) throw error;
-      violation = { kind: "error", name: error.message, trace: [] };
+      violation = { kind: "error", name: error.message, facts: error.facts, trace: [] };
     }
   }
   return {

@@ -3,6 +3,7 @@
 import { type Configuration, parseConfiguration } from "../../compiler/configuration.ts";
 import { compileModel } from "../../compiler/model.ts";
 import {
+  type ErrorFacts,
   EvaluationError,
   RefusedError,
   SymmetryError,
@@ -17,6 +18,7 @@ import { lineOf, MistakeError } from "../../parser/mistake.ts";
 import { resolveSpec } from "../../parser/modules.ts";
 import { primedPartIn } from "../../parser/primed-part.ts";
 import type { ModuleParser } from "../../parser/syntax.ts";
+import { ConfigurationError } from "../../setup/configuration-tokens.ts";
 import { addUntakenActions } from "../untaken-actions.ts";
 import { explainedEvaluation } from "./evaluation-advice.ts";
 import { ignoredConstant, ignoredSection } from "./ignored-parts.ts";
@@ -53,6 +55,8 @@ export interface TextError {
   readonly place: { module: string | null; line: number; column: number; text: string } | null;
   /** The steps to the state in which an evaluation failed. */
   readonly trace: readonly ShownStep[];
+  /** Only if a search has met the error. */
+  readonly facts?: ErrorFacts;
 }
 
 /** It can be posted from a worker. */
@@ -95,7 +99,8 @@ export function checkTexts(
     configuration = parseConfiguration(texts.configuration);
   } catch (error) {
     if (!(error instanceof Error)) throw error;
-    return failure("configuration", error.message, texts);
+    const facts = error instanceof ConfigurationError ? { place: error.place } : {};
+    return failure("configuration", error.message, texts, facts);
   }
   const ignored =
     ignoredSection(configuration) ?? ignoredConstant(configuration, Object.values(texts.modules));
@@ -112,9 +117,10 @@ export function checkTexts(
 export function textErrorOf(error: unknown, texts: ModelTexts): TextError {
   if (error instanceof MistakeError) return mistakeResult(error, texts);
   if (error instanceof UndefinedNameError || error instanceof SymmetryError)
-    return failure("configuration", error.message, texts);
-  if (error instanceof RefusedError) return failure("refused", error.message, texts);
-  if (error instanceof EvaluationError) return failure("evaluation", error.message, texts);
+    return failure("configuration", error.message, texts, error.facts);
+  if (error instanceof RefusedError) return failure("refused", error.message, texts, error.facts);
+  if (error instanceof EvaluationError)
+    return failure("evaluation", error.message, texts, error.facts);
   throw error;
 }
 
@@ -156,7 +162,7 @@ function search(
       warnings: listWarnings(spec, { violation, isVacuous }),
     };
   }
-  const { kind, name } = violation;
+  const { kind, name, facts = {} } = violation;
   const trace = violation.trace.map(shownStep);
   if (kind !== "error" && kind !== "assumption") {
     const shown = values.map((each) =>
@@ -172,8 +178,11 @@ function search(
     };
   }
   // For an error or a false assumption, `name` is the message.
-  const primed = primedPartIn(name, [...used], textOf);
-  return { ...(primed ? mistakeResult(primed, texts) : failure("evaluation", name, texts)), trace };
+  const primed = primedPartIn(facts, [...used], textOf);
+  return {
+    ...(primed ? mistakeResult(primed, texts) : failure("evaluation", name, texts, facts)),
+    trace,
+  };
 }
 
 function shownStep({ action, state }: TakenStep): ShownStep {
@@ -188,12 +197,26 @@ function mistakeResult({ place, message, advice }: MistakeError, texts: ModelTex
   return { result: "error", kind: "mistake", message, advice, place: shown, trace: [] };
 }
 
-/** An error of the compiler or the engine, which name the place in their message. */
-function failure(kind: TextError["kind"], message: string, texts: ModelTexts): TextError {
-  const [, module = null, line, column] =
-    /(?:module (\w+), )?line (\d+), column (\d+)/.exec(message) ?? [];
+/** An error of the compiler or the engine. */
+function failure(
+  kind: TextError["kind"],
+  message: string,
+  texts: ModelTexts,
+  facts: ErrorFacts = {},
+): TextError {
+  const place = facts.place === undefined ? null : withLine(facts.place, texts);
+  const explained = explainedEvaluation(message, facts);
+  return {
+    result: "error",
+    kind,
+    ...explained,
+    place,
+    trace: [],
+    ...(facts.original && { facts }),
+  };
+}
+
+function withLine({ module, line, column }: NonNullable<ErrorFacts["place"]>, texts: ModelTexts) {
   const source = module === null ? texts.configuration : (texts.modules[module] ?? "");
-  const text = lineOf(source, Number(line));
-  const place = line ? { module, line: Number(line), column: Number(column), text } : null;
-  return { result: "error", kind, ...explainedEvaluation(message), place, trace: [] };
+  return { module, line, column, text: lineOf(source, line) };
 }

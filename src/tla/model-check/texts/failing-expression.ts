@@ -13,7 +13,12 @@ import {
   type SpecTree,
   subexpressions,
 } from "../../compiler/tree.ts";
-import { EvaluationError, RefusedError, type SourceLocation } from "../../engine/errors.ts";
+import {
+  EvaluationError,
+  RefusedError,
+  type SourceLocation,
+  SpecError,
+} from "../../engine/errors.ts";
 import { constantsOf, loadSpec, ModelValues } from "../../engine/load.ts";
 import { explore, type Progress } from "../../engine/search.ts";
 import type { StepPredicate } from "../../engine/spec.ts";
@@ -31,7 +36,7 @@ const UNWATCHED = /^\$(Pair|Seq|Other|FcnConstructor|(Non)?RecursiveFcnSpec)$/;
  * The innermost watched expression that is being evaluated when the model fails. Null if there is
  * none, or if the repeated search does not meet the same error.
  *
- * @param message how the message of the error begins
+ * @param message that of the error, which tells it from others
  * @param isWatched chooses definitions by their places
  */
 export function failingExpression(
@@ -54,8 +59,8 @@ export function failingExpression(
       try {
         return run(...operands);
       } catch (error) {
-        const isSame = error instanceof Error && error.message.startsWith(message);
-        if (place === undefined && isSame) place = watcher.placeOf(message);
+        const isSame = error instanceof SpecError && error.message === message;
+        if (place === undefined && isSame) place = watcher.placeOf(error);
         throw error;
       }
     };
@@ -121,8 +126,8 @@ class Watcher {
    * The place of the error that has just been thrown: the innermost open expression. A condition is
    * tested only after it has given its value, so for that error it is the one that has just ended.
    */
-  placeOf(message: string): SourceLocation | null {
-    const condition = message.includes("not a boolean") ? this.#nonBoolean : undefined;
+  placeOf({ facts }: SpecError): SourceLocation | null {
+    const condition = facts.reason?.code === "notBoolean" ? this.#nonBoolean : undefined;
     return this.#places[condition ?? this.#open.at(-1) ?? -1] ?? null;
   }
 
