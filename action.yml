@@ -40,12 +40,6 @@ inputs:
   artifact:
     description: The name of the artifact that keeps the reports and the traces of a failure. A name that is taken gets a suffix. Empty for none.
     default: lockstep-${{ github.job }}-${{ strategy.job-index }}
-  require-certificate:
-    description: It names the default, and changes nothing.
-    default: "true"
-  no-assumptions:
-    description: It names the default, and changes nothing.
-    default: "true"
 
 outputs:
   exit-code:

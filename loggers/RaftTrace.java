@@ -409,16 +409,6 @@ public final class RaftTrace implements AutoCloseable {
     System.out.print("lockstep check: " + report);
   }
 
-  /** The same as {@link #check}. */
-  public static void checkCertified(String... paths) throws IOException, InterruptedException {
-    check(paths);
-  }
-
-  /** The same as {@link #check}. */
-  public static void checkWithoutAssumptions(String... paths) throws IOException, InterruptedException {
-    check(paths);
-  }
-
   static String findLockstep() throws IOException {
     String named = System.getenv("LOCKSTEP");
     if (named != null && !named.isEmpty()) return named;

@@ -667,18 +667,6 @@ func Check(test Test, paths ...string) {
 	fmt.Printf("lockstep check: %s", report)
 }
 
-// CheckCertified is the same as Check.
-func CheckCertified(test Test, paths ...string) {
-	test.Helper()
-	Check(test, paths...)
-}
-
-// CheckWithoutAssumptions is the same as Check.
-func CheckWithoutAssumptions(test Test, paths ...string) {
-	test.Helper()
-	Check(test, paths...)
-}
-
 func findLockstep() string {
 	if named := os.Getenv("LOCKSTEP"); named != "" {
 		return named

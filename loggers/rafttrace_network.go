@@ -39,9 +39,6 @@ var errShortTimeout = errors.New("the election timeout is less than 1 ms: give a
 
 // Network logs the calls between servers, and disturbs them. Any goroutine may call its methods.
 type Network struct {
-	// These two name the default, and change nothing.
-	RequireCertificate, NoAssumptions bool
-
 	trace  *WireTrace
 	closed chan struct{}
 	// Nil unless Record has made it. The mutex of the trace guards its fields.

@@ -26,15 +26,3 @@ pub fn check_allowing(path: impl AsRef<Path>, names: &[&str]) {
     // `cargo test` would hide a `print!` of a test that passes.
     let _ = write!(io::stdout(), "lockstep check: {report}");
 }
-
-/// The same as [`check`].
-#[track_caller]
-pub fn check_certified(path: impl AsRef<Path>) {
-    check(path)
-}
-
-/// The same as [`check`].
-#[track_caller]
-pub fn check_without_assumptions(path: impl AsRef<Path>) {
-    check(path)
-}

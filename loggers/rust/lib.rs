@@ -14,6 +14,6 @@ mod logger;
 // A copy of raft_chaos.rs finds the logger by this name.
 use logger as raft_trace;
 
-pub use check::{check, check_allowing, check_certified, check_without_assumptions};
+pub use check::{check, check_allowing};
 pub use faults::{Faults, Trip};
 pub use logger::*;

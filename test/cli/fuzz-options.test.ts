@@ -8,7 +8,7 @@ test.each([
   ["--forget=VoteIsFree --engine=tlc", "core"],
   ["--whole-servers --seed=3 --engine=compiled", "whole-servers"],
   ["--exec=raft --replay=file --strict --timeout=9", "exec"],
-  ["--maelstrom=node --timeout=9 --require-certificate --keep-going", "nodes"],
+  ["--maelstrom=node --timeout=9 --keep-going", "nodes"],
   ["--labrpc=raft --real-time --restarts", "nodes"],
 ])("fuzz %s has the target %s", (line, kind) => {
   expect(parse(line).target.kind).toBe(kind);

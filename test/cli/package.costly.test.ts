@@ -146,6 +146,8 @@ describe("the package, installed elsewhere", () => {
     const missing = modules.flatMap((module) =>
       [...readFileSync(join(installed, module), "utf8").matchAll(RELATIVE_IMPORT)].flatMap(
         ([, path = ""]) => {
+          // The code that writes TypeScript has such an import in a string.
+          if (module.endsWith(".js") && path.endsWith(".ts")) return [];
           const name = path.replace(/\.[jt]s$/, module.endsWith(".d.ts") ? ".d.ts" : ".js");
           return existsSync(join(installed, dirname(module), name))
             ? []

@@ -42,7 +42,7 @@ test("the core writes both traces", () => {
 
 test("both traces pass, and the search finds the certificate of the page", async () => {
   const file = join(folder, "found.certificate");
-  expect((await run("check", STEPS, "--require-certificate")).exitCode).toBe(0);
+  expect((await run("check", STEPS)).exitCode).toBe(0);
   expect((await run("check", HANDLERS, "--certificate", file)).exitCode).toBe(0);
   expect(readFileSync(file, "utf8")).toBe(readDocument(CERTIFICATE));
 });

@@ -51,7 +51,7 @@ test.for([
   ["a.md", "A trace by handler has a story.", ["story", "trace by handler"]],
   ["a.md", "It was refused: too late.", ["refused"]],
   ["a.ts", "const { refused } = answer;", []],
-  ["a.md", "The history has the field `refused`, and `HandlerJudge` reads it.", []],
+  ["a.md", "The history has the field `refused`, and `notJudged` counts it.", []],
 ] as const)("%s: %s", ([file, text, words]) => {
   expect(privateWordsIn(file, text).map((line) => line.split('"')[1])).toEqual(words);
 });

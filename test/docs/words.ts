@@ -15,12 +15,9 @@ const PRIVATE_WORDS: readonly (readonly [RegExp, string])[] = [
   [/\b(first|earlier|next|new|same|last|former|previous|each) life\b/, "incarnation"],
 ];
 
-/** Users rely on these names of exports, fields, rules and models, or the release notes have them. */
+/** Users rely on these names of exports, fields, rules and models. */
 const RELEASED_NAMES = [
-  "HandlerJudge",
   "notJudged",
-  "Story",
-  "StoryMove",
   "RefusedError",
   "AppendEntriesRefusal",
   "NeedlessRefusal",
@@ -52,6 +49,8 @@ const RELEASED_NAMES = [
 
 /** Released names that may stand only in some folders, because several are words of English. */
 const RELEASED_BY_FOLDER: readonly (readonly [RegExp, RegExp])[] = [
+  // The release notes name what was removed.
+  [/^CHANGELOG/, /`(HandlerJudge|Story|StoryMove)`/g],
   // These files quote code that has a released field.
   [/^(docs\/reference\/api-reference|test\/fuzz\/whole-servers\/defects)\./, /\brefus(ed|al): /g],
   // A constant of MCHypotheses.tla.

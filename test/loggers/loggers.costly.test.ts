@@ -95,11 +95,11 @@ describe.for(TRIED_TESTS)("a user's test in %s", ([name, [program, ...args]]) =>
     for (const file of readdirSync(LOGGERS)) if (file.endsWith(".go")) rmSync(join(home, file));
     copyFileSync(resolve(HERE, "../../dist/lockstep.mjs"), join(home, "lockstep.mjs"));
     const outcome = (settings: object) => {
-      const env = { ...process.env, BUG: "", ALLOW: "", REQUIRE: "", ...settings };
+      const env = { ...process.env, BUG: "", ALLOW: "", ...settings };
       const { status, stdout, stderr } = spawnSync(program ?? "", args, { cwd: home, env });
       return [status, `${stdout}${stderr}`];
     };
-    expect(outcome({ REQUIRE: "1" })).toEqual([
+    expect(outcome({})).toEqual([
       0,
       expect.stringMatching(/^(lockstep check: )?PASSED: 1 trace, certified.*\nmeans: /m),
     ]);
@@ -108,7 +108,6 @@ describe.for(TRIED_TESTS)("a user's test in %s", ([name, [program, ...args]]) =>
     const allowed = { BUG: "1", ALLOW: "IsMajority" };
     const uncertified = expect.stringContaining("UNCERTIFIED");
     expect(outcome(allowed)).toEqual([0, uncertified]);
-    expect(outcome({ ...allowed, REQUIRE: "1" })).toEqual([0, uncertified]);
   });
 });
 
@@ -163,23 +162,22 @@ describe("a check rejects an assumption, and prints one that is allowed", () => 
     ([name, [builds, command]]) => {
       const cwd = afterCommands(`assumed-${name}`, "cases/assumptions", builds);
       const [program = "", ...words] = command.split(" ");
-      const check = (trace: string, mode: "print" | "reject") => {
+      const check = (trace: string) => {
         copyFileSync(trace, join(cwd, "trace.ndjson"));
         const env = { ...process.env, LOCKSTEP: resolve("dist/lockstep.mjs") };
-        const { status, stdout, stderr } = spawnSync(program, [...words, mode], { cwd, env });
+        const { status, stdout, stderr } = spawnSync(program, words, { cwd, env });
         return [status === 0, `${stdout}${stderr}`];
       };
 
       const allowed = join(cwd, "allowed.ndjson");
       const text = readFileSync(ASSUMED, "utf8");
       writeFileSync(allowed, text.replace("{", '{"allow":["fallenTerm"],'));
-      expect(check(allowed, "print")).toEqual([
+      expect(check(allowed)).toEqual([
         true,
         expect.stringMatching(/^lockstep check: .*PASSED.*\nassumed: fallenTerm/s),
       ]);
-      expect(check(ASSUMED, "print")).toEqual([false, expect.stringContaining("fallenTerm")]);
-      expect(check(ASSUMED, "reject")).toEqual([false, expect.stringContaining("fallenTerm")]);
-      expect(check(CLEAN, "reject")).toEqual([true, expect.stringContaining("PASSED")]);
+      expect(check(ASSUMED)).toEqual([false, expect.stringContaining("fallenTerm")]);
+      expect(check(CLEAN)).toEqual([true, expect.stringContaining("PASSED")]);
     },
   );
 

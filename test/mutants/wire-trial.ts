@@ -1,5 +1,5 @@
 /**
- * Runs broken copies of the core, and checks their wire traces with `noAssumptions`. A bug has
+ * Runs broken copies of the core, and checks their wire traces. A bug has
  * *acted* in a run if a line, a step or an answer differs from the correct core's in that run.
  * Like trial.ts, this is a program: it takes a list in JSON, and prints a line of JSON for each item.
  */

@@ -80,7 +80,7 @@ test.each([
 test.each([
   ["option lockstep explore --json", [], "`explore --json` is gone.", true],
   ["option lockstep explore --json", [], "`explore --json-file` is gone.", false],
-  ["type lockstep-raft Story", [], "The Story and `StoryMove` are gone.", false],
+  ["type lockstep-raft Run", [], "The Run and `RunMove` are gone.", false],
   ["schema report #/verdict/cause", [], "Read `verdict.cause`.", true],
   ["type lockstep-raft Transport", ["ask?(): void;"], "`ask` is gone.", true],
   ["type lockstep-raft Transport", ["ask?(): void;", "send(): void;"], "`ask` is gone.", false],

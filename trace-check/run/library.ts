@@ -45,10 +45,6 @@ export interface CheckTracesOptions {
   readonly from?: "etcd-raft";
   /** Whether to count what each rule answered. */
   readonly coverage?: boolean;
-  /** It names the default, and changes nothing. */
-  readonly requireCertificate?: boolean;
-  /** It names the default, and changes nothing. */
-  readonly noAssumptions?: boolean;
   /** The text of a file of expectations. It changes `accepted`, and neither `passed` nor `certified`. */
   readonly expect?: string;
 }

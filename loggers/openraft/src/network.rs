@@ -142,16 +142,6 @@ impl<C: Supported> Network<C> {
     pub fn check(self) {
         drop(self)
     }
-
-    /// The same as [`Network::check`].
-    pub fn check_certified(self) {
-        drop(self)
-    }
-
-    /// The same as [`Network::check`].
-    pub fn check_without_assumptions(self) {
-        drop(self)
-    }
 }
 
 /// The check is here, so that a test which returns early cannot pass without it.

@@ -76,8 +76,6 @@ export const CHECK_OPTIONS = {
   "require-coverage": `fail unless the traces test the whole spec: each action must occur, and
     each rule's condition must be both true and false somewhere`,
   lint: "check only the form of the traces and likely mistakes of the logger; compare no step",
-  "require-certificate": "the default; it changes nothing",
-  "no-assumptions": "the default; it changes nothing",
 };
 
 export type CheckArguments = Readonly<ReturnType<typeof parseCheckArguments>>;

@@ -86,7 +86,6 @@ export const EXEC_OPTIONS = {
   strict: "fail also where the Raft differs from the paper in a safe way",
   "allow NAME...":
     "accept a failure that you know, by the name that its report gives: a rule, a safe design, an assumption, a cause of UNCERTIFIED, a liveness check or the place of an exception. The proof covers no run that breaks a rule",
-  "require-certificate": "the default; it changes nothing",
   "harm-moves N": `after a broken rule, try up to N more steps to cause harm, such as a lost
     entry (100000; with --replay 0)`,
   "explain-for DURATION": `time for shrinking a failure and for the search for harm (1m for each

@@ -39,7 +39,6 @@ const TAKEN_BY = {
   timeout: { targets: OTHER_RAFTS },
   strict: { targets: ["exec"] },
   allow: { targets: OTHER_RAFTS },
-  "require-certificate": { targets: OTHER_RAFTS },
   "harm-moves": { targets: ["exec"] },
   "explain-for": { targets: ["exec"] },
   open: { targets: ["exec"] },

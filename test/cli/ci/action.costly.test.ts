@@ -64,7 +64,7 @@ describe.skipIf(process.platform === "win32")("in a repository", () => {
 
   test("UNCERTIFIED fails the page's step, and is a warning if its cause is allowed", async () => {
     cpSync(join(ROOT, "docs/examples/wire-behind-its-end.ndjson"), inRepository("open.ndjson"));
-    const inputs = { traces: "open.ndjson\ntraces", "require-certificate": "false" };
+    const inputs = { traces: "open.ndjson\ntraces" };
     const onItsLine = { file: "open.ndjson", line: "16", title: "no certificate" };
     const red = await runAction({ ...checks, with: inputs });
     expect(red.exitCode).toBe(1);

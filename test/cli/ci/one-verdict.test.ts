@@ -129,7 +129,6 @@ test.each<[string, number, ...string[]]>([
   ["a pass", 0, valid],
   ["a pass of steps", 0, saved(steps)],
   ["a pass with an allowed rule", 0, notEnabled, "--allow=IsMajority"],
-  ["the options that name the default", 0, valid, "--require-certificate", "--no-assumptions"],
   ["a missing certificate", 1, valid, "docs/examples/wire-behind-its-end.ndjson"],
   ["a step that is not allowed", 1, notEnabled],
   ["another result, with orders in a command", 1, trace(changesEntry)],

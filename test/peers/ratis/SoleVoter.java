@@ -15,7 +15,7 @@ public final class SoleVoter {
   public static void main(String[] args) {
     try {
       run(RaftPeerRole.valueOf(args[0]));
-      RaftTrace.checkCertified("trace.ndjson");
+      RaftTrace.check("trace.ndjson");
       // Threads of Ratis would keep the JVM alive.
       System.exit(0);
     } catch (Exception | AssertionError error) {

@@ -42,7 +42,7 @@ function resultOf(...parts: readonly Partial<CheckResult>[]): CheckResult {
 
 describe("PASSED", () => {
   test("says the verdict, what it means, and what was seen", async () => {
-    const { exitCode, stdout, stderr } = await check(good, "--require-certificate");
+    const { exitCode, stdout, stderr } = await check(good);
     // On a busy machine, it has time to report its progress.
     expect([exitCode, stderr.replace(/^checked .*\n/gm, "")]).toEqual([0, ""]);
     expect(linesOf(stdout)).toEqual([
@@ -175,7 +175,7 @@ test("bad input is not a failure of a Raft", async () => {
   expect(linesOf((await check(missing)).stdout).at(-1)).toBe(
     "NO VERDICT: 1 input cannot be checked",
   );
-  const { exitCode, stdout } = await check(good, missing, "--require-certificate");
+  const { exitCode, stdout } = await check(good, missing);
   expect(exitCode).toBe(2);
   expect(linesOf(stdout).at(-1)).toMatch(/^NO VERDICT: 1 input .*; 1 other trace breaks no rule/);
 });

@@ -18,7 +18,7 @@ import { change, EMPTY, entry, Script } from "../wire/script.ts";
 
 /** For each trace: "green", or the rule, the cause or the assumption that makes it red. */
 async function findCauses(traces: Parameters<typeof checkTraces>[0]): Promise<string> {
-  const { rows } = await checkTraces(traces, { noAssumptions: true });
+  const { rows } = await checkTraces(traces);
   const describeRow = ({ verdict, causes: [first] }: (typeof rows)[number]) =>
     verdict === "PASSED" ? "green" : (first?.cause ?? first?.name ?? verdict);
   return rows.map(describeRow).join(", ");

@@ -61,9 +61,8 @@ test.for(Object.entries(INTERFACES))("%s needs the name of an assumption", async
   expect(await isGreen(join(folder, "own"), [])).toBe(true);
 });
 
-test("assertCertified rejects an assumption, whatever the options that name the default say", async () => {
-  const options = { noAssumptions: false, requireCertificate: false };
-  await expect(assertCertified(losesEntry(), options)).rejects.toThrow(`--allow ${LOSS}`);
+test("assertCertified rejects an assumption", async () => {
+  await expect(assertCertified(losesEntry())).rejects.toThrow(`--allow ${LOSS}`);
 });
 
 test("HandlerChecker certifies only what is allowed", () => {

@@ -232,7 +232,7 @@ describe.for<[string, (content: Content) => Uint8Array]>([
   ["more.tar.gz", (content) => gzipSync(tar(content))],
   ["more.zip", zip],
   ["more.br", (content) => brotliCompressSync(content)],
-])("with noAssumptions, %s", ([name, pack]) => {
+])("beside a trace, %s", ([name, pack]) => {
   const isAccepted = async (content: Uint8Array) => {
     const folder = saveFiles({ "raft.log": rename(OLDER), [name]: content });
     return (await checkTraces(folder, { read: RENAMED })).accepted;

@@ -22,7 +22,7 @@ const CHANGING = { votersChange: true };
 
 async function report(trace: { readonly lines: readonly object[] }) {
   const folder = saveFiles({ "a.ndjson": toText({ lines: [...trace.lines] }) });
-  return await check("--no-assumptions", folder);
+  return await check(folder);
 }
 
 test.each([

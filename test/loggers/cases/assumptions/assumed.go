@@ -3,7 +3,6 @@ package main
 import (
 	"cases/rafttrace"
 	"log"
-	"os"
 )
 
 type test struct{}
@@ -12,9 +11,5 @@ func (test) Helper()                                   {}
 func (test) Fatalf(format string, args ...interface{}) { log.Fatalf(format, args...) }
 
 func main() {
-	if os.Args[1] == "reject" {
-		rafttrace.CheckWithoutAssumptions(test{}, "trace.ndjson")
-	} else {
-		rafttrace.CheckCertified(test{}, "trace.ndjson")
-	}
+	rafttrace.Check(test{}, "trace.ndjson")
 }

@@ -8,8 +8,5 @@ mod chaos;
 mod check;
 
 fn main() {
-    match std::env::args().nth(1).as_deref() {
-        Some("reject") => check::check_without_assumptions("trace.ndjson"),
-        _ => check::check_certified("trace.ndjson"),
-    }
+    check::check("trace.ndjson");
 }

@@ -18,9 +18,5 @@ func TestElection(t *testing.T) {
 	}
 	trace.Call("a", rafttrace.State{CurrentTerm: 1, VotedFor: "a", Role: role, Log: []int{}})
 	trace.Close()
-	if os.Getenv("REQUIRE") != "" {
-		rafttrace.CheckCertified(t, folder)
-	} else {
-		rafttrace.Check(t, folder)
-	}
+	rafttrace.Check(t, folder)
 }

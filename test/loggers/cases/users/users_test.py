@@ -9,4 +9,4 @@ class Election(unittest.TestCase):
             trace.call("a", dict(current_term=0, voted_for=None, role="Follower", log=[]))
             role = "Leader" if os.environ["BUG"] else "Candidate"
             trace.call("a", dict(current_term=1, voted_for="a", role=role, log=[]))
-            check(folder, require_certificate=bool(os.environ["REQUIRE"]))
+            check(folder)

@@ -67,8 +67,6 @@ export interface FuzzRaftOptions {
   readonly signal?: FuzzSignal;
   /** Gets each failure of the search before it is shrunk. By default, it goes to standard error. */
   readonly onFailure?: (failure: Counterexample) => void;
-  /** It names the default, and changes nothing. */
-  readonly requireCertificate?: boolean;
 }
 
 /**

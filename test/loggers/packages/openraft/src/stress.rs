@@ -74,7 +74,7 @@ async fn is_certified_under_all_faults() {
     }
     cluster.network.end_faults();
     cluster.router.commit("last".into()).await;
-    cluster.network.check_without_assumptions();
+    cluster.network.check();
 }
 
 /// It calls no check: dropping the network must be enough.
@@ -123,5 +123,5 @@ async fn needs_no_assumption_for_a_sole_voter() {
     cluster.start(0).await;
     cluster.router.get(0).trigger().elect(false).await.unwrap();
     cluster.router.commit("second".into()).await;
-    cluster.network.check_without_assumptions();
+    cluster.network.check();
 }
