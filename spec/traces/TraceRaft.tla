@@ -213,8 +213,18 @@ MajoritiesMeetAfter(s) ==
   role[s] = Leader /\ role'[s] = Leader /\ ConfigurationOf(s)' # ConfigurationOf(s) =>
     MajoritiesMeet(ConfigurationOf(s), ConfigurationOf(s)')
 
+\* A message that nobody receives is in sent', and never in messages'.  The verdict on a step must
+\* not depend on a later line, so each property of messages looks at both.
+FollowersSendNoRequests ==
+  /\ FollowersIssueNoRequestsStep
+  /\ \A m \in sent' : m.type \in RequestTypes => role'[m.from] # Follower
+
+SentAgreeWithCompacted ==
+  \A m \in sent' : m.type = AppendEntriesRequest => AgreesWithCompacted(m)'
+
 WholeTypes == << <<"TypeOK",
                    /\ \A m \in messages' : AnyMessageTypeOK(m)
+                   /\ \A m \in sent' : AnyMessageTypeOK(m)
                    /\ \A s \in Server : ServerTypeOK(s)'
                    /\ HistoryTypeOK'
                    /\ SnapshotsTypeOK'
@@ -236,14 +246,14 @@ WholeOthers ==
      <<"OneVoteATerm", OneVoteATermStep>>,
      <<"TermGrows", TermGrowsStep>>,
      <<"TermsBeginWithElections", TermsBeginWithElectionsStep>>,
-     <<"FollowersIssueNoRequests", FollowersIssueNoRequestsStep>>,
+     <<"FollowersIssueNoRequests", FollowersSendNoRequests>>,
      <<"OnlyOwnTermIsCounted", OnlyOwnTermIsCountedStep>>,
      <<"CommitIndexGrows", CommitIndexGrowsOrReturnsStep>>,
      <<"LastAppliedGrows", LastAppliedGrowsOrReturnsStep>>,
      <<"MatchIndexGrows", MatchIndexGrowsStep>>,
      <<"SnapshotIsApplied", SnapshotIsApplied'>>,
      <<"SnapshotIsCommitted", SnapshotIsCommitted'>>,
-     <<"CompactedEntriesAgree", CompactedEntriesAgree'>>,
+     <<"CompactedEntriesAgree", CompactedEntriesAgree' /\ SentAgreeWithCompacted>>,
      <<"SnapshotIndexGrows", SnapshotIndexGrowsStep>>,
      <<"ReadsSeeWhatWasCommitted", ReadsSeeWhatWasCommitted'>>,
      <<"OnlyLeadersHaveReads", OnlyLeadersHaveReads'>>,
@@ -360,7 +370,7 @@ IncrementalOthers(s) ==
          <<"TermGrows", termChanged => TermGrowsStep>>,
          <<"TermsBeginWithElections", termChanged => TermsBeginWithElectionsStep>>,
          <<"FollowersIssueNoRequests",
-           IssuesRequestAsFollower(s) => FollowersIssueNoRequestsStep>>,
+           IssuesRequestAsFollower(s) => FollowersSendNoRequests>>,
          <<"OnlyOwnTermIsCounted", commitChanged => OnlyOwnTermIsCountedStep>>,
          <<"CommitIndexGrows", commitChanged => CommitIndexGrowsOrReturnsStep>>,
          <<"LastAppliedGrows", appliedChanged => LastAppliedGrowsOrReturnsStep>>,
@@ -386,8 +396,7 @@ IncrementalExtensions(s) ==
          <<"CompactedEntriesAgree",
            /\ isToldOtherwise =>
                 \A m \in messages' : m.to = s => AgreesWithCompacted(m)'
-           /\ \A m \in sent' :
-                m.type = AppendEntriesRequest /\ m \in messages' => AgreesWithCompacted(m)'>>,
+           /\ SentAgreeWithCompacted>>,
          <<"SnapshotIndexGrows", snapshotChanged => SnapshotIndexGrowsStep>>,
          <<"ReadsSeeWhatWasCommitted", \A read \in answered' : SeesWhatWasCommitted(read)>>,
          <<"OnlyLeadersHaveReads", HasReadsAsLeader(s)'>> >>
