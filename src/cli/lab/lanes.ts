@@ -1,9 +1,13 @@
 /** Runs the lab's tests in this process, or in a worker. Each stage gets a new process of the code. */
 import { BlockingPipe } from "../../fuzz/targets/adapter/protocol/blocking-pipe.ts";
 import { ChildAdapter, type ChildOptions } from "../../fuzz/targets/adapter/protocol/child.ts";
-import type { Adapter } from "../../fuzz/targets/adapter/protocol/protocol.ts";
+import {
+  type Adapter,
+  AdapterError,
+  LateAnswer,
+} from "../../fuzz/targets/adapter/protocol/protocol.ts";
 import { connectAdapter } from "../../fuzz/targets/adapter/search/campaign.ts";
-import type { Lane, Trial } from "../../teach/lab/side-by-side.ts";
+import { type Lane, type Trial, UNFINISHED } from "../../teach/lab/side-by-side.ts";
 import { STAGES } from "../../teach/lab/stages.ts";
 import {
   type LabTest,
@@ -70,7 +74,7 @@ export class LocalLane implements Lane {
   }
 
   run(position: number): Promise<Trial> {
-    const trial = this.#try(position);
+    const trial = this.#try(position).catch(describeError);
     this.#running = trial.catch(() => {});
     return trial;
   }
@@ -93,7 +97,9 @@ export class LocalLane implements Lane {
     const adapter = this.#untilStopped(subject.adapter);
     const program = { subject: { ...subject, adapter }, start, shrinks: false, isTrial: true };
     const { failures, notes } = await (this.#tests[position] as LabTest).run(program);
-    return failures.length === 0 ? notes : null;
+    const [failure] = failures;
+    if (failure === undefined) return { kind: "passed", notes };
+    return failure.property === "NeverHangs" ? UNFINISHED : { kind: "failed", failure };
   }
 
   async #programFor(position: number): Promise<Program> {
@@ -124,4 +130,10 @@ export class LocalLane implements Lane {
       takeOutput: () => adapter.takeOutput(),
     };
   }
+}
+
+/** @throws the error, unless the code or a time limit has caused it */
+function describeError(error: unknown): Trial {
+  if (!(error instanceof AdapterError)) throw error;
+  return error instanceof LateAnswer ? UNFINISHED : { kind: "invalid", message: error.message };
 }

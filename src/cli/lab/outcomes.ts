@@ -1,5 +1,6 @@
 /** Gives the outcomes of the lab's tests in their order, however many cores have run them. */
-import { type Lane, SideBySide, type Trial } from "../../teach/lab/side-by-side.ts";
+import { AdapterError } from "../../fuzz/targets/adapter/protocol/protocol.ts";
+import { type Fault, type Lane, SideBySide, type Trial } from "../../teach/lab/side-by-side.ts";
 import type { LabTest, Program, TestOutcome } from "../../teach/lab/tests.ts";
 import type { CommandIo } from "../command.ts";
 import { startWorker } from "../fuzz/search.ts";
@@ -7,6 +8,9 @@ import { type LabJob, LocalLane } from "./lanes.ts";
 
 /** With so many lanes in one thread, one of them nearly always has an answer to check. */
 const SHARED_LANES = 3;
+
+const PASSED_LATER =
+  "A second try of this test has passed. So your code depends on chance, a clock, a file or the order of a map. If it must use a file, add --workers 1.";
 
 /** The tests, and what runs them. */
 export interface Testing {
@@ -19,15 +23,17 @@ export interface Testing {
 }
 
 /**
- * Each test with its position and its outcome. A failure always comes from a stage that ran alone.
- * The caller must stop at the first one.
+ * Each test with its position and its outcome. A stage that has not passed is repeated alone, which
+ * explains its failure. If it passes then, the first failure stands. The caller must stop at the
+ * first one.
  */
 export async function* runInOrder(
   testing: Testing,
   io: CommandIo,
 ): AsyncGenerator<[number, TestOutcome]> {
   const { tests, job, program, cores } = testing;
-  const passed = cores > 1 ? yield* runSideBySide(testing) : 0;
+  const together = cores > 1 ? new SideBySide(tests, openLanes(testing)) : null;
+  const passed = together === null ? 0 : yield* listPasses(tests, together);
   const doubted = tests[passed]?.stage;
   if (doubted === undefined) return;
 
@@ -35,7 +41,7 @@ export async function* runInOrder(
   try {
     // The stage begins again, because its earlier tests may have left something in the process.
     for (let at = tests.findIndex(({ stage }) => stage === doubted); at < tests.length; at++) {
-      const outcome = await alone.runFully(at);
+      const outcome = keepFault(await alone.runFully(at), together?.faults.get(at));
       const hasPassed = outcome.failures.length === 0;
       if (at >= passed || !hasPassed) yield [at, outcome];
       if (at === passed && hasPassed && cores > 1) io.stderr(describeDoubt(tests[at] as LabTest));
@@ -45,15 +51,23 @@ export async function* runInOrder(
   }
 }
 
+/** A pass does not undo what an earlier try has shown. @throws AdapterError */
+function keepFault(outcome: TestOutcome, earlier: Fault | undefined): TestOutcome {
+  if (earlier === undefined || outcome.failures.length > 0) return outcome;
+  if (earlier.kind === "invalid") throw new AdapterError(`${earlier.message}\n${PASSED_LATER}`);
+  return { failures: [{ ...earlier.failure, warning: PASSED_LATER }], notes: [] };
+}
+
 /** Gives the tests that pass, up to the first that does not. Returns how many they are. */
-async function* runSideBySide(testing: Testing): AsyncGenerator<[number, TestOutcome], number> {
-  const { tests } = testing;
-  const together = new SideBySide(tests, openLanes(testing));
+async function* listPasses(
+  tests: readonly LabTest[],
+  together: SideBySide,
+): AsyncGenerator<[number, TestOutcome], number> {
   try {
     for (const position of tests.keys()) {
-      const notes = await together.trialOf(position);
-      if (notes === null) return position;
-      yield [position, { failures: [], notes }];
+      const trial = await together.trialOf(position);
+      if (trial.kind !== "passed") return position;
+      yield [position, { failures: [], notes: trial.notes }];
     }
     return tests.length;
   } finally {
@@ -84,5 +98,5 @@ function startLane(job: LabJob): Lane {
 }
 
 function describeDoubt({ stage, name }: LabTest): string {
-  return `note: The test "${name}" of ${stage.name} failed beside the other stages, and then passed alone. Either the machine was too busy, or your code uses a file, a clock or random numbers. The other stages now run one at a time.\n`;
+  return `note: The test "${name}" of ${stage.name} ran out of time beside the other stages, and then passed alone. Probably the machine was too busy. The other stages now run one at a time.\n`;
 }

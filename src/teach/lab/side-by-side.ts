@@ -1,12 +1,25 @@
 /**
- * Tries the stages of the lab at the same time. It only finds out which tests pass. A failure may be
- * due to the other stages, which take the cores and share the folder. So the caller repeats its stage
- * alone.
+ * Tries the stages of the lab at the same time. The caller repeats a stage that has not passed, to
+ * explain its failure. The other stages take the cores, so that second try excuses a time limit. It
+ * excuses nothing else.
  */
+import type { Counterexample } from "../../fuzz/targets/adapter/counterexample/counterexample.ts";
 import type { LabTest } from "./tests.ts";
 
-/** The notes of a test that has passed. Null if it has not. */
-export type Trial = readonly string[] | null;
+/** What a test has shown against the code. */
+export type Fault =
+  | { readonly kind: "failed"; readonly failure: Counterexample }
+  /** The code has broken the protocol, or has not started. */
+  | { readonly kind: "invalid"; readonly message: string };
+
+/** The result of one test, as plain data. */
+export type Trial =
+  | { readonly kind: "passed"; readonly notes: readonly string[] }
+  /** A time limit or the end of its lane has stopped the test. */
+  | { readonly kind: "unfinished" }
+  | Fault;
+
+export const UNFINISHED: Trial = { kind: "unfinished" };
 
 /** What runs one stage after another. */
 export interface Lane {
@@ -23,6 +36,8 @@ interface Work {
 }
 
 export class SideBySide {
+  /** By position. A later stage may have failed before an earlier one has run out of time. */
+  readonly faults = new Map<number, Fault>();
   readonly #lanes: readonly Lane[];
   readonly #trials: readonly Promise<Trial>[];
   readonly #settle: ((trial: Trial) => void)[] = [];
@@ -30,6 +45,7 @@ export class SideBySide {
   #waiting: readonly Work[];
   /** No test after this position is needed. */
   #last = Number.POSITIVE_INFINITY;
+  #isStopped = false;
 
   constructor(tests: readonly Pick<LabTest, "stage">[], lanes: readonly Lane[]) {
     this.#lanes = lanes;
@@ -43,12 +59,13 @@ export class SideBySide {
 
   /** Ask in the order of the positions, and only up to the first test that has not passed. */
   trialOf(position: number): Promise<Trial> {
-    return this.#trials[position] ?? Promise.resolve(null);
+    return this.#trials[position] ?? Promise.resolve(UNFINISHED);
   }
 
   /** Resolves when no lane has a process left. */
   async stop(): Promise<void> {
     this.#last = -1;
+    this.#isStopped = true;
     await Promise.all(this.#lanes.map((lane) => lane.stop()));
   }
 
@@ -56,9 +73,12 @@ export class SideBySide {
     for (let work = this.#take(lane); work !== undefined; work = this.#take(lane)) {
       for (const position of work.positions) {
         if (position > this.#last) break;
-        // The run alone meets an error again, and reports it.
-        const trial = await lane.run(position).catch(() => null);
-        if (trial === null) this.#last = Math.min(this.#last, position);
+        // That is an error of Lockstep. The run alone meets it again, and reports it.
+        const trial = await lane.run(position).catch(() => UNFINISHED);
+        if (trial.kind !== "passed") this.#last = Math.min(this.#last, position);
+        // A stop ends the code's process, which must not count as its fault.
+        const isFault = trial.kind === "failed" || trial.kind === "invalid";
+        if (isFault && !this.#isStopped) this.faults.set(position, trial);
         this.#settle[position]?.(trial);
       }
     }

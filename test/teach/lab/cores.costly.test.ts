@@ -55,13 +55,31 @@ describe.runIf(IS_HERE.python)("the stages side by side", LONG, () => {
     expect(traces[1]).toBe(traces[0]);
   });
 
-  test.runIf(process.platform !== "win32").each([
-    ["ends", "os._exit(1)"],
-    ["hangs", "time.sleep(3600)"],
-  ])("do not accuse code that %s only beside another stage", async (name, fault) => {
-    const sharing = `${solution("raft.py")}
+  test.each(CORES)(
+    "keep a second vote that a second try does not show, on %s cores",
+    async (cores) => {
+      const once = `is_up_to_date and (self.voted_for in (None, sender) or is_first_time())`;
+      const raft = `${replaced(solution("raft.py"), "self.voted_for in (None, sender) and is_up_to_date", once)}
+def is_first_time():
+    try:
+        return open(${JSON.stringify(join(cwd, `voted-${cores}`))}, "x").close() is None
+    except FileExistsError:
+        return False
+`;
+
+      const { exitCode, stdout } = await testWith(await folderOf({ "raft.py": raft }), cores);
+
+      expect(exitCode, stdout).toBe(1);
+      expect(stdout).toMatch(/A\s+second\s+try\s+of\s+this\s+test\s+has\s+passed/);
+    },
+  );
+
+  test.runIf(process.platform !== "win32")(
+    "do not accuse code that hangs only beside another stage",
+    async () => {
+      const sharing = `${solution("raft.py")}
 import fcntl, os, time
-is_met = ${JSON.stringify(join(cwd, name))}
+is_met = ${JSON.stringify(join(cwd, "hangs"))}
 held = open(is_met + ".lock", "w")
 plain = Raft.on_election_timeout
 def on_election_timeout(self):
@@ -71,19 +89,20 @@ def on_election_timeout(self):
         fcntl.flock(held, fcntl.LOCK_EX | fcntl.LOCK_NB)
     except OSError:
         open(is_met, "w").close()
-        ${fault}
+        time.sleep(3600)
     # The holder waits for the other stage, so that the two certainly overlap.
     while not os.path.exists(is_met):
         time.sleep(0.01)
     plain(self)
 Raft.on_election_timeout = on_election_timeout
 `;
-    const folder = await folderOf({ "raft.py": sharing });
+      const folder = await folderOf({ "raft.py": sharing });
 
-    const { exitCode, stdout, stderr } = await testWith(folder, "2");
+      const { exitCode, stdout, stderr } = await testWith(folder, "2");
 
-    expect(exitCode, stdout + stderr).toBe(0);
-    expect(stderr).toContain("and then passed alone");
-    expect(stdout).toBe((await testWith(folder, "1")).stdout);
-  });
+      expect(exitCode, stdout + stderr).toBe(0);
+      expect(stderr).toContain("and then passed alone");
+      expect(stdout).toBe((await testWith(folder, "1")).stdout);
+    },
+  );
 });

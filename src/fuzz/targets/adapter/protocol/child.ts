@@ -9,7 +9,7 @@ import { killChild, startChild } from "../../../../support/processes/children.ts
 import { excerpt } from "../../../../support/text.ts";
 import { readAnswer } from "./answer.ts";
 import type { BlockingPipe } from "./blocking-pipe.ts";
-import { type Adapter, AdapterError } from "./protocol.ts";
+import { type Adapter, AdapterError, LateAnswer } from "./protocol.ts";
 
 const MAX_LINE_LENGTH = 16 * 1024 * 1024;
 const MAX_OUTPUT_LENGTH = 8000;
@@ -252,12 +252,14 @@ export class ChildAdapter implements Adapter {
 
   #failByTimeout(seconds: number): void {
     const late = `gave no answer within ${seconds} s`;
+    const fail = (message: string, property: AdapterError["property"] = null) =>
+      this.#reject(new LateAnswer(message, property));
     if (this.#partialLine !== "") {
-      this.#fail(
+      fail(
         `The adapter ${late}. End this line with a newline, and flush it: ${excerpt(this.#partialLine)}`,
       );
     } else if (this.#hasAnswered) {
-      this.#fail(
+      fail(
         `the adapter ${late}. Look for an endless loop or a deadlock, or raise --timeout`,
         "NeverHangs",
       );
@@ -265,7 +267,7 @@ export class ChildAdapter implements Adapter {
       const advice =
         this.#options.slowStartAdvice ??
         "Read one line at a time, and flush standard output after each answer.";
-      this.#fail(`The adapter ${late}. ${advice} If it starts slowly, raise --timeout.`);
+      fail(`The adapter ${late}. ${advice} If it starts slowly, raise --timeout.`);
     }
   }
 
@@ -320,7 +322,10 @@ export class ChildAdapter implements Adapter {
    * does.
    */
   #fail(message: string, property: AdapterError["property"] = null): void {
-    const error = new AdapterError(message, property);
+    this.#reject(new AdapterError(message, property));
+  }
+
+  #reject(error: AdapterError): void {
     this.close();
     // `close` clears `#pendingError`, so it must come first.
     if (this.#waiting === null) this.#pendingError = error;

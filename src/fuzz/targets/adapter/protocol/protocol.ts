@@ -162,6 +162,9 @@ export class AdapterError extends Error {
   }
 }
 
+/** An answer has not come in time. A busy machine can cause this error, and no other. */
+export class LateAnswer extends AdapterError {}
+
 /** A time limit or a signal has ended the calls of an adapter. */
 export class Interrupted extends Error {}
 
@@ -182,5 +185,6 @@ export async function withContext(
   const last = output === "" ? "" : `\nIts last output:\n${output.replace(/^/gm, "  | ")}`;
   const message = `${error.message}\nThe call, at ${where}: ${excerpt(call)}${last}`;
   // A question stays one.
-  return error.property === null ? Object.assign(error, { message }) : new AdapterError(message);
+  if (error.property === null) return Object.assign(error, { message });
+  return error instanceof LateAnswer ? new LateAnswer(message) : new AdapterError(message);
 }
