@@ -35,11 +35,10 @@ export function certificatesJson(passed: PassedRuns) {
 }
 
 /** How many runs were certified, and where the first others end. */
-export function certificateLines({ runs, certificates }: PassedRuns): readonly string[] {
+export function certificateLines({ certificates }: PassedRuns): readonly string[] {
   const { tried, certified, uncertified } = certificates;
-  const others = tried < runs ? `, as a sample of all ${withCommas(runs)}` : "";
   return [
-    `certified ${withCommas(certified)} of ${counted(tried, "run")} tried${others}`,
+    `certified ${withCommas(certified)} of ${counted(tried, "run")} tried`,
     ...describeAssumptions(certificates.assumptions),
     ...listUncertified(uncertified.slice(0, MAX_NAMED)).map(printable),
   ];
@@ -65,7 +64,7 @@ export function describePass(
   if (why === null) return { headline: `PASSED: ${conclusion}`, failures: [] };
   const headline = `UNCERTIFIED: ${conclusion}, ${reservation(passed)}`;
   const listed = passed.certificates.uncertified.map(uncertifiedReport);
-  // An allowed rule may have been false only in runs that were not tried.
+  // An allowed rule may have been false in a run that has nothing to check.
   const general = {
     file: "",
     line: 0,

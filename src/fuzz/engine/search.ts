@@ -5,7 +5,7 @@
  * 2. A `runner` of the target makes each run and checks it, here or in a worker.
  * 3. The target's `take` counts the runs in the order of their seeds, and says which have failed.
  * 4. The first failure ends the search, unless `causes` collects them all.
- * 5. The target's `finish` makes the checks that have waited: TLC's batches, and certificates.
+ * 5. The target's `finish` makes the checks that have waited, such as TLC's batches.
  *
  * The command (`src/cli/fuzz/campaign.ts`) or `fuzzRaft` then shrinks each failure that has moves,
  * with `../moves/shrink/explain.ts`.

@@ -1,14 +1,10 @@
-/** The fuzzer certifies some of its runs, and says how many. */
+/** The fuzzer certifies each of its runs, and says how many. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { describePass, passLine } from "../../../src/cli/fuzz/certificates.ts";
 import { fuzzCommand } from "../../../src/cli/fuzz/fuzz.ts";
-import {
-  CertificateBudget,
-  certifyRun,
-  NONE_TRIED,
-} from "../../../src/fuzz/targets/adapter/search/certified-runs.ts";
+import { certifyRun, NONE_TRIED } from "../../../src/fuzz/targets/adapter/search/certified-runs.ts";
 import { runWithStreams } from "../../support/run-with-streams.ts";
 import { makeTemporaryFolder } from "../../temporary.ts";
 
@@ -28,34 +24,13 @@ async function fuzz(command: string, ...args: readonly string[]) {
   return { exitCode, stdout };
 }
 
-test.each([
-  [1, 112],
-  [9, 12],
-  [5000, 1],
-])("if a certificate costs %i times a run, %i of 1,000 get one", async (cost, expected) => {
-  let now = 0;
-  let tried = 0;
-  const budget = new CertificateBudget(() => now);
-  for (let run = 0; run < 1000; run++) {
-    now++;
-    const result = await budget.spend(async () => {
-      now += cost;
-      return ONE;
-    });
-    tried += result.tried;
-  }
-  expect(Math.abs(tried - expected)).toBeLessThanOrEqual(1);
-});
-
 const ALONE = `node "${join(import.meta.dirname, "misbehaving.mjs")}"`;
 
-test("a search certifies at least one run, and counts those that it has tried", async () => {
-  const json = join(folder, "report.json");
-  const args = ["--servers=1", "--runs=3", `--report=json=${json}`];
+test.each(["1", "2"])("a search with %s workers certifies each run", async (workers) => {
+  const args = ["--servers=1", "--runs=12", `--workers=${workers}`];
   const { exitCode, stdout } = await fuzz(ALONE, ...args);
-  const { tried, certified } = JSON.parse(readFileSync(json, "utf8")).certificates;
-  expect([exitCode, certified, tried > 0]).toEqual([0, tried, true]);
-  expect(stdout).toMatch(new RegExp(`^certified ${tried} of ${tried} runs? tried.*\nPASSED`, "m"));
+  expect(exitCode).toBe(0);
+  expect(stdout).toMatch(/^certified 12 of 12 runs tried\nPASSED/m);
 });
 
 test("a replayed run is certified too", async () => {

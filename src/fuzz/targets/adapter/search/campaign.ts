@@ -7,7 +7,6 @@ import {
 } from "../../../../../trace-check/index.ts";
 import { counted } from "../../../../support/counted.ts";
 import { IS_SPEC_PROVED } from "../../../../tla/engine/unproved.ts";
-import type { Deadline } from "../../../engine/deadline.ts";
 import { search } from "../../../engine/search.ts";
 import type { CauseRow } from "../../../engine/table.ts";
 import { addFaults, type FaultCounts, noFaults } from "../../../moves/faults.ts";
@@ -32,10 +31,9 @@ import {
   listNeverDone,
   type RequestCounts,
 } from "../world/checks/request-counts.ts";
-import { listRules } from "../world/checks/skips.ts";
 import type { Subject } from "../world/world.ts";
 import { listAllowedDemands } from "./allowing.ts";
-import { isSampled, type RunCertificates, WaitingTraces } from "./certified-runs.ts";
+import { joinCertificates, NONE_TRIED, type RunCertificates } from "./certified-runs.ts";
 import {
   addEarlyEnd,
   describeEarlyEnds,
@@ -140,20 +138,17 @@ export async function runAdapterCampaign(
 
 /** Another Raft, for the engine. */
 export interface AdapterTarget extends MoveTarget<RunSummary, Counterexample> {
-  /** Certifies some runs, unless one has failed. */
-  finish(): Promise<null>;
   /** @throws OpenQuestion in place of a pass, if an offer has never worked, or most runs have ended early */
   reportOf(failures: readonly Counterexample[]): FuzzReport;
   /** The counts of a search that has not ended. Its verdict means nothing. */
   reportSoFar(): FuzzReport;
 }
 
-/** @param deadline when certifying must end */
+/** Adds up the runs of one search. */
 export function adapterTarget(
   subject: Subject,
   parametersOf: Campaign["parametersOf"],
   options: RunnerOptions,
-  deadline?: Deadline,
 ): AdapterTarget {
   const totals = noTotals(subject);
   const notes = new Map<string, string>();
@@ -161,17 +156,12 @@ export function adapterTarget(
   let hasDisk = false;
   let requests: RequestCounts = {};
   let hasFailed = false;
-  const waiting = new WaitingTraces(options.certifies, listRules(subject.allow));
+  let certificates = NONE_TRIED;
   const planner = new MovePlanner((seed) => emptySchedule(parametersOf(seed), seed));
-  const finish = async () => {
-    if (!hasFailed) await waiting.certify(deadline);
-    return null;
-  };
 
   return {
     runner: adapterRunner(subject, options),
     planner,
-    finish,
     take: async (run, plan) => {
       addRun(totals, run, plan.seed);
       addFaults(totals.faults, run.faults);
@@ -183,11 +173,7 @@ export function adapterTarget(
       }
 
       hasFailed ||= run.hasFailed;
-      const isSample = isSampled(options.certifies, plan.seed - options.repeatedSeed);
-      const isWhole = run.endedBy === undefined;
-      if (isSample && isWhole && !hasFailed && run.trace !== null)
-        waiting.add(plan.seed, run.trace);
-      if (waiting.isFull) await finish();
+      certificates = joinCertificates(certificates, run.certificates ?? NONE_TRIED);
       return run.counterexample;
     },
     reportSoFar: () => ({
@@ -235,7 +221,7 @@ export function adapterTarget(
           ...(failures.length === 0 ? describeUnusedPlaces(subject.allow ?? [], totals) : []),
         ],
         reach: reach.result(),
-        ...(options.certifies && { certificates: waiting.certificates }),
+        ...(options.certifies && { certificates: hasFailed ? NONE_TRIED : certificates }),
         failures,
       };
     },
@@ -304,8 +290,7 @@ async function replayOnce(
   if (world.progressExcuse !== null)
     notes.push(`Progress was not demanded: ${world.progressExcuse}.`);
   notes.push(...describeAllowed(totals));
-  const tried = certifies &&
-    world.endedBy === undefined && { certificates: await certifyWorld(world, world.seed, subject) };
+  const tried = certifies && { certificates: await certifyWorld(world, world.seed, subject) };
   return { verdict: "holds", ...totals, notes, ...tried, failures: [] };
 }
 

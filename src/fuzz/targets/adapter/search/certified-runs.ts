@@ -1,4 +1,4 @@
-/** Certifies some of the runs of a search, in the same way as `lockstep check`. */
+/** Certifies the runs of a search, in the same way as `lockstep check`. */
 
 import {
   type AllowedRule,
@@ -14,15 +14,14 @@ import {
 } from "../../../../../trace-check/index.ts";
 import { byNumber, counted } from "../../../../support/counted.ts";
 import { IS_SPEC_PROVED, SPEC_IS_UNPROVED } from "../../../../tla/engine/unproved.ts";
-import type { Deadline } from "../../../engine/deadline.ts";
 import { describeMostEnded, type EarlyEnd, hasThrown } from "./early-ends.ts";
 
 /**
  * How many of the passing runs were given to the kernel, and what it has answered.
  *
  * A certificate lists the steps of the specification that explain a trace, and the checker's small
- * kernel verifies it. That costs time, so only a sample of the runs is tried. For example, a search
- * of 400 runs tries at most 40. If one of them gets no certificate, the verdict is UNCERTIFIED.
+ * kernel verifies it. Some bugs show only there, so each run is tried. If one of them gets no
+ * certificate, the verdict is UNCERTIFIED.
  */
 export interface RunCertificates {
   readonly tried: number;
@@ -38,23 +37,6 @@ export interface RunCertificates {
 export const NONE_TRIED: RunCertificates = { tried: 0, certified: 0, uncertified: [] };
 
 const MAX_LISTED = 10;
-
-/** The share of a search's time that certificates may take. */
-const SHARE = 0.1;
-
-/** Whether a tenth of the time limits the certificates. Without that, a seed gives the same report. */
-export type Sampling = "byTime" | "byCount";
-
-/** The first of so many runs may get a certificate. */
-const RUNS_PER_SAMPLE: Readonly<Record<Sampling, number>> = { byTime: 10, byCount: 25 };
-
-/** A long search certifies whenever traces of so many characters wait, which bounds its memory. */
-const MAX_WAITING_LENGTH = 16_000_000;
-
-/** Whether a run may get a certificate. @param number counts the runs, from 0 */
-export function isSampled(sampling: Sampling | undefined, number: number): boolean {
-  return sampling !== undefined && number % RUNS_PER_SAMPLE[sampling] === 0;
-}
 
 /** The counts of two sets of runs together. */
 export function joinCertificates(one: RunCertificates, other: RunCertificates): RunCertificates {
@@ -141,63 +123,4 @@ export async function certifyRun(
     uncertified: open ? [open] : all.slice(0, 1),
     ...(assumptions && { assumptions }),
   };
-}
-
-/** Keeps the time for certificates within a tenth of the whole. The first run always gets one. */
-export class CertificateBudget {
-  readonly #now: () => number;
-  readonly #started: number;
-  #spent = 0;
-
-  /** Create it when the runs begin. @param now a clock */
-  constructor(now = () => performance.now()) {
-    this.#now = now;
-    this.#started = now();
-  }
-
-  /** Calls `certify` if there is time for it. */
-  async spend(certify: () => Promise<RunCertificates>): Promise<RunCertificates> {
-    const before = this.#now();
-    if (this.#spent > SHARE * (before - this.#started)) return NONE_TRIED;
-    const result = await certify();
-    this.#spent += this.#now() - before;
-    return result;
-  }
-}
-
-/** Traces wait for the end of the search, because a search that fails needs no certificate. */
-export class WaitingTraces {
-  certificates = NONE_TRIED;
-  readonly #budget: CertificateBudget | null;
-  readonly #allow: readonly string[] | undefined;
-  readonly #traces: Source[] = [];
-  #length = 0;
-
-  constructor(sampling: Sampling | undefined, allow: readonly string[] | undefined) {
-    this.#budget = sampling === "byTime" ? new CertificateBudget() : null;
-    this.#allow = allow;
-  }
-
-  get isFull(): boolean {
-    return this.#length > MAX_WAITING_LENGTH;
-  }
-
-  /** The trace gets the name under which `--out` writes it. */
-  add(seed: number, trace: string): void {
-    this.#traces.push({ file: `seed-${seed}.ndjson`, content: Buffer.from(trace) });
-    this.#length += trace.length;
-  }
-
-  /** Certifies those that wait. The first run of a search is tried even after the deadline. */
-  async certify(deadline?: Deadline): Promise<void> {
-    this.#length = 0;
-    for (const trace of this.#traces.splice(0)) {
-      if (this.certificates.tried > 0 && deadline?.millisecondsLeft === 0) return;
-      const certify = () => certifyRun(trace, this.#allow);
-      this.certificates = joinCertificates(
-        this.certificates,
-        await (this.#budget?.spend(certify) ?? certify()),
-      );
-    }
-  }
 }

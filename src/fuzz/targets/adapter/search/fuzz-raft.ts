@@ -127,13 +127,8 @@ async function searchRaft(
   const { offers, deadline } = subject;
   const { runs = defaultRunsFor(offers), seed = 1, servers = ADAPTER_SIZES } = options;
   const { harmMoves = HARM_MOVES, keepGoing, onFailure } = options;
-  const runner = { repeatedSeed: seed, keepsTraces: false, certifies: "byCount" } as const;
-  const target = adapterTarget(
-    subject,
-    adapterParameters(servers, offers),
-    runner,
-    new Deadline(options.timeLimit, options.signal),
-  );
+  const runner = { repeatedSeed: seed, keepsTraces: false, certifies: true };
+  const target = adapterTarget(subject, adapterParameters(servers, offers), runner);
   const announce = (failure: Counterexample, made: number) => {
     if (onFailure !== undefined) return onFailure(failure);
     const title = summarize(titleOf(failure));
@@ -145,9 +140,9 @@ async function searchRaft(
   let runsMade = 0;
   const limits = { seed, runs, deadline, onRun: () => void runsMade++ };
   const withReplay = (error: unknown) => addReplay(error, describeRepeat(options, runsMade + 1));
-  const finishEarly = async (error: unknown) => {
+  const finishEarly = (error: unknown) => {
     if (!(error instanceof Interrupted)) throw error;
-    return await target.finish();
+    return null;
   };
   const reportRuns = (failures: readonly Counterexample[]) => {
     if (failures.length === 0) options.signal?.throwIfAborted();

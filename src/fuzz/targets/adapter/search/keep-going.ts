@@ -46,7 +46,6 @@ export function groupFailures(
 export class SkippingTarget implements MoveTarget<RunSummary, Example> {
   readonly runner;
   readonly planner;
-  readonly finish;
   /** Why the table may be incomplete. */
   readonly notes: string[] = [];
   hasFailed = false;
@@ -59,7 +58,6 @@ export class SkippingTarget implements MoveTarget<RunSummary, Example> {
   constructor(target: AdapterTarget) {
     this.runner = target.runner;
     this.planner = target.planner;
-    this.finish = target.finish;
     this.#target = target;
     this.planner.steer = (plan) => this.#detours.steer(plan, this.#runs);
   }

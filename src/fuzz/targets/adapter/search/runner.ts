@@ -16,7 +16,7 @@ import { OpenQuestion } from "../world/checks/checked-trace.ts";
 import type { RequestCounts } from "../world/checks/request-counts.ts";
 import { listRules } from "../world/checks/skips.ts";
 import type { AdapterWorld, Subject } from "../world/world.ts";
-import { certifyRun, isSampled, type RunCertificates, type Sampling } from "./certified-runs.ts";
+import { certifyRun, type RunCertificates } from "./certified-runs.ts";
 
 /** The numbers of a report. */
 export interface RunCounts {
@@ -42,8 +42,10 @@ export interface RunSummary
   readonly faults: FaultCounts;
   readonly requests: RequestCounts;
   readonly notes: readonly { readonly kind: string; readonly text: string }[];
-  /** Only if it was asked for, or may get a certificate. */
+  /** Only if it was asked for. */
   readonly trace: string | null;
+  /** Left out if the search does not certify, or can no longer pass. */
+  readonly certificates?: RunCertificates;
   /** The whole run, if it failed. */
   readonly counterexample: Counterexample | null;
   /** Whether its failure needs no second run without batches. */
@@ -58,8 +60,8 @@ export interface RunnerOptions {
   /** The seed of the first run. That is made twice, to see whether the adapter is deterministic. */
   readonly repeatedSeed: number;
   readonly keepsTraces: boolean;
-  /** Which runs to certify. None by default. */
-  readonly certifies?: Sampling;
+  /** Whether each run that passes is certified. */
+  readonly certifies?: boolean;
 }
 
 /** In moves. A stall has usually begun to repeat itself by then. */
@@ -132,10 +134,10 @@ function confirmingRunner(subject: Subject, options: RunnerOptions): Runner<Plan
     const second = await summarize(oneAtATime, plan, options);
     if (second.hasFailed) return second;
     if (!passes(await inBatches(plan))) {
-      // Only batches make it fail.
       adapter.close?.();
       usesBatches = false;
-      return second;
+      // Only batches make it fail, unless a pass without them was luck.
+      return await summarize(oneAtATime, plan, { ...options, repeatedSeed: plan.seed });
     }
     // The failure did not repeat. Report it anyway: the adapter is not deterministic.
     if (first instanceof AdapterError) throw first;
@@ -199,10 +201,8 @@ async function summarize(
     needlessElections: world.needlessElections,
     ownOffers: OFFERS_OF_A_RUN.filter((offer) => makesOffer(world.offers, offer)),
     notes: run.hasFailed ? [] : listNotes(world),
-    trace:
-      keepsTraces || (mayPass && isSampled(certifies, plan.seed - repeatedSeed))
-        ? trace.text()
-        : null,
+    trace: keepsTraces ? trace.text() : null,
+    ...(certifies && mayPass && { certificates: await certifyWorld(world, plan.seed, subject) }),
     counterexample: run.hasFailed
       ? { ...(await counterexampleOf(world)), warning: shortfall }
       : null,
