@@ -19,6 +19,7 @@ export type * from "./public-types.ts";
 export { emptyBasis } from "./read/basis.ts";
 export { canonicalJson } from "./read/files/json.ts";
 export { executionsOf, type Section, sectionsOf } from "./read/files/sections.ts";
+export { type Content, identifyContent } from "./read/folders/content.ts";
 export { isTraceFile, listTraces } from "./read/folders/list.ts";
 export { openMapping } from "./read/mapping/canonical.ts";
 export { findFaultInEntry, parseMappingFile } from "./read/mapping/entries.ts";

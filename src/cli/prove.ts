@@ -24,6 +24,7 @@ import { specFolders } from "../tla/setup/spec-folders.ts";
 import { badInput, type Command, type CommandIo, EXIT, type ExitCode } from "./command.ts";
 import type { Help } from "./help.ts";
 import { jsonText } from "./io.ts";
+import { requireNoTrace } from "./keep-traces.ts";
 import { NEXT } from "./next-command.ts";
 import { JSON_OPTION, type OptionValues, parseWords } from "./option-table.ts";
 import { given, integerOption, oneOf, requireNonEmpty } from "./options.ts";
@@ -281,6 +282,7 @@ function unknownRule(rule: string, where: string, rules: readonly string[]): Err
 
 async function readOptions(flags: Flags, io: CommandIo) {
   for (const name of ["z3", "cache", "dump"] as const) requireNonEmpty(`--${name}`, flags[name]);
+  await requireNoTrace("--cache", flags.cache);
   const env = { ...io.env, LOCKSTEP_Z3: flags.z3 ?? io.env.LOCKSTEP_Z3 };
   const read = <T>(name: "only" | "cache", parse: (text: string) => T) => {
     const text = flags[name];

@@ -3,6 +3,7 @@
 import { badInput, type Command, EXIT } from "../../src/cli/command.ts";
 import type { Help } from "../../src/cli/help.ts";
 import { jsonText } from "../../src/cli/io.ts";
+import { requireNoTrace } from "../../src/cli/keep-traces.ts";
 import { JSON_OPTION, parseWords } from "../../src/cli/option-table.ts";
 import { integerOption } from "../../src/cli/options.ts";
 import { table } from "../../src/cli/progress.ts";
@@ -164,6 +165,7 @@ export const benchCommand: Command = {
       );
       return EXIT.holds;
     }
+    await requireNoTrace("--samples", values.samples);
     if (values.curves !== undefined) checkCurves(values.curves, benchmarks);
     for (const { name, needsClone } of benchmarks) {
       if (needsClone && positionals.length > 0) requireClone(`bench ${name}`);

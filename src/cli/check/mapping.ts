@@ -6,6 +6,7 @@ import {
   type CheckOptions,
   type CheckResult,
   findFaultInEntry,
+  identifyContent,
   MappingProposer,
   parseMappingFile,
   printable,
@@ -132,6 +133,10 @@ export function openMappingWriters(
     for (const section of sections) {
       const number = sources.length > 1 ? `.${sources.indexOf(section.file) + 1}` : "";
       const file = `${canonicalFile}`.replace(/(\.\w+)?$/, `${number}$&`);
+      if (!written.has(file) && (await identifyContent(file)) === "trace") {
+        files.fail(file, new Error("it is a trace"));
+        continue;
+      }
       try {
         for await (const text of writeSection(section)) write(file, text);
         notes.add(`the canonical trace is in ${file}${isGuessed ? ". It rests on guesses" : ""}`);

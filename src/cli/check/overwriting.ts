@@ -1,22 +1,26 @@
-/** Keeps `lockstep check` from overwriting its input. */
+/** Keeps `lockstep check` from overwriting a trace. */
 
 import { dirname } from "node:path";
 import { listTraces } from "../../../trace-check/index.ts";
 import { identityOf } from "../../support/folders.ts";
 import { badInput } from "../command.ts";
+import { requireNoTrace } from "../keep-traces.ts";
 import type { CheckArguments } from "./arguments.ts";
 
 /**
- * Checks that no report, certificate or minimal trace would overwrite a trace.
+ * Checks that no output would overwrite a trace, whether that is checked or not.
  *
  * @throws CommandError if one would, before anything is written
  */
-export async function requireNoOverwriting(
-  options: Pick<
-    CheckArguments,
-    "paths" | "mapping" | "read" | "fileReports" | "minimiseInto" | "certificateFile"
-  >,
-): Promise<void> {
+export async function requireNoOverwriting(options: CheckArguments): Promise<void> {
+  await requireInputsKept(options);
+  for (const { file } of options.fileReports) await requireNoTrace("--report", file);
+  await requireNoTrace("--certificate", options.certificateFile);
+  await requireNoTrace("--canonical", options.canonicalFile, "canonical");
+}
+
+/** A file that is checked is kept, whatever it has. */
+async function requireInputsKept(options: CheckArguments): Promise<void> {
   const { paths, fileReports, minimiseInto, certificateFile } = options;
   // Identities are compared, since a link gives one file several paths. A path that does not exist
   // yet has none, and cannot be a trace.

@@ -13,6 +13,7 @@ import { parseReadOption, readMappingFile } from "../check/mapping.ts";
 import { openAddress } from "../check/open.ts";
 import { badInput, type Command, CommandError, type CommandIo, EXIT } from "../command.ts";
 import type { Help } from "../help.ts";
+import { requireNoTrace } from "../keep-traces.ts";
 import { parseWords } from "../option-table.ts";
 import { integerOption, oneOf, requireNonEmpty, requireNonEmptyPaths } from "../options.ts";
 import { writeOut } from "../out-folder.ts";
@@ -148,8 +149,9 @@ async function requireNoOverwriting(
   const written = identityOf(file);
   if (written !== null && mapping !== undefined && written === identityOf(mapping))
     throw badInput(`--out ${file} is the mapping: name another file.`);
-  if (written === null || !traces.map(identityOf).includes(written)) return;
-  throw badInput(`--out ${file} is the trace that the page shows: name another file.`);
+  if (written !== null && traces.map(identityOf).includes(written))
+    throw badInput(`--out ${file} is the trace that the page shows: name another file.`);
+  await requireNoTrace("--out", file);
 }
 
 function writePage(

@@ -1,4 +1,5 @@
 /** Writes the result of any target in each format. So all reports of one command agree. */
+
 import { resolve } from "node:path";
 import {
   githubReport,
@@ -12,6 +13,7 @@ import { layOut } from "../../support/layout.ts";
 import { escapeXml } from "../../support/xml.ts";
 import { badInput, type CommandIo, exitCodeOf, textOfError } from "../command.ts";
 import { jsonText } from "../io.ts";
+import { requireNoTrace } from "../keep-traces.ts";
 import { printerOf, ReportFiles, type Write } from "../report-files.ts";
 import type { FuzzOptions, ReportFormat } from "./options.ts";
 import type { Findings, FuzzResult } from "./result.ts";
@@ -64,6 +66,7 @@ export async function runAndReport(
 ) {
   if (replay !== null && fileReports.some(({ file }) => resolve(file) === resolve(replay)))
     throw badInput(`--replay and --report both name ${replay}: name another file for the report.`);
+  for (const { file } of fileReports) await requireNoTrace("--report", file);
   const files = new ReportFiles("fuzz", io);
   const writers: (readonly [ReportFormat, Write])[] = [];
   const report = (result: FuzzResult, { isPrinted = false } = {}) => {

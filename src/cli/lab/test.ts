@@ -13,6 +13,7 @@ import { saveFailure } from "../fuzz/failure-files.ts";
 import { FAILURE_FOLDER } from "../fuzz/options.ts";
 import { readSchedule } from "../fuzz/read-schedule.ts";
 import { jsonText, mark, styled, verdictWord, withoutLayout } from "../io.ts";
+import { requireNoTrace } from "../keep-traces.ts";
 import { writeOut } from "../out-folder.ts";
 import { LOCKSTEP, quotedAll } from "../quoted.ts";
 import { tuneV8 } from "../tune-v8.ts";
@@ -25,6 +26,7 @@ import { type Restart, withProgram } from "./program.ts";
 /** Tests the code in a lab's folder. */
 export async function testLab(options: TestOptions, io: CommandIo): Promise<ExitCode> {
   const { stages, junit, runs, seed } = options;
+  await requireNoTrace("--junit", junit);
   const schedule = options.replay === undefined ? null : await readSchedule(options.replay);
   const chosen = { stages: stages.map(({ name }) => name), runs, seed };
   const tests =

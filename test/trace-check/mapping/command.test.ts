@@ -87,3 +87,16 @@ test("the canonical trace keeps exact numbers, and the files of an execution sta
   });
   await expect(check("--canonical", safe, safe)).rejects.toThrow("would overwrite a trace");
 });
+
+test("--canonical replaces its own file, and no other trace", async () => {
+  const own = join(folder, "own.ndjson");
+  for (const _ of [1, 2]) expect((await check("--canonical", own, safe)).exitCode).toBe(0);
+  await expect(check("--canonical", unsafe, safe)).rejects.toThrow("would overwrite a trace");
+
+  const files = filesOf([HEADER, ...committed]).map(({ lines }, at) =>
+    write(`part-${at}.ndjson`, toText(lines)),
+  );
+  const numbered = write("mine.1.ndjson", toText(alone));
+  expect((await check("--canonical", join(folder, "mine.ndjson"), ...files)).exitCode).toBe(2);
+  expect(readFileSync(numbered, "utf8")).toBe(toText(alone));
+});

@@ -21,7 +21,7 @@ import { STATE_DIGEST, splitName } from "./words.ts";
 
 /** By place and field: other names, in lower case and without punctuation. */
 const ALIASES: Partial<Record<Place, Readonly<Record<string, string>>>> = {
-  header: { ignore: "read groups seed implementation note" },
+  header: { ignore: "read groups seed implementation note canonical" },
   line: { ignore: "note time t seq" },
   state: {
     currentTerm: "term",

@@ -1,6 +1,7 @@
 /** Writes a mapping and a canonical trace as text. */
 import { truncate } from "../../../src/support/text.ts";
 import { EXACT_NUMBER } from "../../kernel/json.ts";
+import { fieldsOf } from "../files/fields.ts";
 import { canonicalJson } from "../files/json.ts";
 import type { Section } from "../files/sections.ts";
 import { BLANK } from "./entries.ts";
@@ -73,9 +74,14 @@ function writeExample({ example }: { readonly example: unknown }): string {
   return truncate(canonicalJson(example), MAX_EXAMPLE_LENGTH);
 }
 
-/** The header and the lines of a section as NDJSON, in batches. @throws TraceFormatError */
+/**
+ * The header and the lines of a section as NDJSON, in batches. The header gets `"canonical":true`,
+ * which shows that the file is no original.
+ *
+ * @throws TraceFormatError
+ */
 export async function* writeSection({ header, read }: Section): AsyncGenerator<string> {
-  yield `${writeJson(header.value)}\n`;
+  yield `${writeJson({ ...fieldsOf(header.value), canonical: true })}\n`;
   for await (const lines of read())
     yield lines.map(({ value }) => `${writeJson(value)}\n`).join("");
 }
