@@ -10,7 +10,7 @@ test("a correct Raft passes, and the same seed gives the same report", async () 
   const raft = alone();
   const report = await fuzzRaft(raft, OPTIONS);
   expect(report.faults.restart).toBeGreaterThan(0);
-  expect(report.certificates).toMatchObject({ tried: 1, certified: 1 });
+  expect(report.certificates).toMatchObject({ tried: 3, certified: 3 });
   expect(report.commands).toBeGreaterThan(0);
   expect(await fuzzRaft(async (request: Request) => raft(request), OPTIONS)).toEqual(report);
 });

@@ -228,10 +228,10 @@ export function certifyWorld(
   seed: number,
   { allow }: Subject,
 ): Promise<RunCertificates> {
-  return certifyRun(
-    { file: `seed-${seed}.ndjson`, content: Buffer.from(trace.text()) },
-    listRules(allow),
-  );
+  const source = { file: `seed-${seed}.ndjson`, content: Buffer.from(trace.text()) };
+  // No check gets past such a step. But the lines before it may hide another bug.
+  const endLine = trace.allowedStop;
+  return certifyRun(endLine === undefined ? source : { ...source, endLine }, listRules(allow));
 }
 
 /** An adapter that has ended too much work may throw when it is asked for the rest. Its Raft has not. */

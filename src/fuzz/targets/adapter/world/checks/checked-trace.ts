@@ -105,6 +105,12 @@ export class RunTrace {
     return this.#harmChecker ? undefined : this.#checker?.allowedCause;
   }
 
+  /** The line of that step. */
+  get allowedStop(): number | undefined {
+    if (this.allowedCause === undefined) return undefined;
+    return this.#checker?.failure?.line ?? this.lines.length;
+  }
+
   add(line: object): Violation | null {
     this.lines.push(line);
     asAdapterError(() => this.#checker?.read(line));
@@ -132,11 +138,10 @@ export class RunTrace {
   /** How often each allowed rule was false. */
   get allowed(): readonly AllowedRule[] {
     const all = this.#checker?.allowed ?? [];
-    const cause = this.allowedCause;
-    if (cause === undefined) return all;
+    const [cause, line] = [this.allowedCause, this.allowedStop];
+    if (line === undefined) return all;
 
     // The checker counts only steps that it could try.
-    const line = this.#checker?.failure?.line ?? this.lines.length;
     const { server } = this.lines[line - 1] as { server: string };
     const first = { file: TRACE_NAME, line, server };
     return all.map((each) =>
