@@ -3,7 +3,6 @@
 // Try it as it is:  npx lockstep fuzz --exec "node adapter.mjs" --servers 1
 // Then replace the inside of Server with calls of your Raft, and leave out --servers.
 import { Console } from "node:console";
-import { createInterface } from "node:readline";
 
 // Standard output carries the answers, so console.log goes to standard error.
 globalThis.console = new Console(process.stderr);
@@ -102,7 +101,7 @@ function handle(/** @type {Call} */ call) {
   return server.answer();
 }
 
-createInterface({ input: process.stdin }).on("line", (line) => {
+function reply(/** @type {string} */ line) {
   let /** @type {object} */ answer;
   try {
     answer = handle(JSON.parse(line));
@@ -111,4 +110,12 @@ createInterface({ input: process.stdin }).on("line", (line) => {
     else answer = { error: error instanceof Error ? error.stack : String(error) };
   }
   process.stdout.write(`${JSON.stringify(answer)}\n`);
+}
+
+// Only a newline ends a line. Node's readline also splits at U+2028, which JSON allows in a text.
+let rest = "";
+process.stdin.setEncoding("utf8").on("data", (text) => {
+  const lines = (rest + text).split("\n");
+  rest = lines.pop() ?? "";
+  for (const line of lines) reply(line);
 });

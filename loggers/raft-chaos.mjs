@@ -419,7 +419,13 @@ function killIfStuck() {
   require("node:fs").writeSync(2, report);
   process.kill(process.pid, "SIGKILL");
 }
-require("node:readline").createInterface({ input }).on("line", reply).on("error", () => {});
+// Only a newline ends a line. Node's readline also splits at U+2028.
+let rest = "";
+input.setEncoding("utf8").on("error", () => {}).on("data", (text) => {
+  const whole = (rest + text).split("\\n");
+  rest = whole.pop();
+  for (const line of whole) reply(line);
+});
 input.on("close", () => reply(null));
 output.on("error", () => {});
 lines.on("message", (text) => {

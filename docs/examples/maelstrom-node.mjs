@@ -3,7 +3,6 @@
 //   npx lockstep fuzz --maelstrom "node maelstrom-node.mjs" --restarts
 //   npx lockstep fuzz --maelstrom "node maelstrom-node.mjs --forget VoteIsFree"
 import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
-import { createInterface } from "node:readline";
 import { parseArgs } from "node:util";
 import * as raft from "lockstep-raft/core";
 
@@ -71,7 +70,7 @@ function apply({ type, key, value, from, to }) {
   return { type: `${type}_ok` };
 }
 
-for await (const line of createInterface({ input: process.stdin })) {
+function take(line) {
   const { src, body } = JSON.parse(line);
   if (body.type === "init") {
     start(body.node_id, body.node_ids);
@@ -84,4 +83,12 @@ for await (const line of createInterface({ input: process.stdin })) {
     step(() => raft.propose(server, [command]) ?? reject());
   }
 }
-process.exit();
+
+// Only a newline ends a line. Node's readline also splits at U+2028, which JSON allows in a text.
+let rest = "";
+process.stdin.setEncoding("utf8").on("data", (text) => {
+  const lines = (rest + text).split("\n");
+  rest = lines.pop() ?? "";
+  for (const line of lines) take(line);
+});
+process.stdin.on("end", () => process.exit());

@@ -1,6 +1,5 @@
 // A small Raft with its adapter, for docs/fuzz.md. Each argument plants one of the BUGS:
 //   npx lockstep fuzz --exec "node docs/examples/raft.mjs forgets-vote"
-import { createInterface } from "node:readline";
 
 const BUGS = ["forgets-vote", "empty-heartbeats", "stays-candidate"];
 const planted = process.argv.slice(2);
@@ -134,6 +133,10 @@ function answer(call) {
   return { state, sent: server.sent.splice(0), disk: [term, votedFor, log], timerReset };
 }
 
-createInterface({ input: process.stdin }).on("line", (line) => {
-  console.log(JSON.stringify(answer(JSON.parse(line))));
+// Only a newline ends a line. Node's readline also splits at U+2028, which JSON allows in a text.
+let rest = "";
+process.stdin.setEncoding("utf8").on("data", (text) => {
+  const lines = (rest + text).split("\n");
+  rest = lines.pop() ?? "";
+  for (const line of lines) console.log(JSON.stringify(answer(JSON.parse(line))));
 });

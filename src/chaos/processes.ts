@@ -2,7 +2,7 @@
 import { randomUUID } from "node:crypto";
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Socket } from "node:net";
-import { createInterface } from "node:readline";
+import { onLines } from "../support/lines.ts";
 import { answerQuestion, NOTICES, orFail, QUESTIONS } from "./lines.ts";
 import type { Server } from "./plan/server.ts";
 import type { Run } from "./run.ts";
@@ -45,10 +45,10 @@ export class Processes {
     let seat: Seat | undefined;
     this.#sockets.add(socket);
     // A killed process may reset its connection, which then closes too.
-    const lines = createInterface({ input: socket.on("error", () => {}) }).on("error", () => {});
-    lines.on("line", (line) => {
-      // The end of the input also gives the half line of a killed process.
-      if (socket.readableEnded) return;
+    socket.on("error", () => {});
+    onLines(socket, (line, hasEnd) => {
+      // A killed process may leave half a line.
+      if (!hasEnd) return;
       const [word = "", first, ...fields] = line.split("\t");
       if (seat === undefined && word === "join") seat = this.#admit(socket, first);
       else if (seat !== undefined && this.#isPresent(seat)) take(socket, seat.run, word, fields);

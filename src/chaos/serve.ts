@@ -1,6 +1,7 @@
 /** Connects a chaos test to its client's pipes. */
-import { createInterface } from "node:readline";
+
 import type { Readable } from "node:stream";
+import { onLines } from "../support/lines.ts";
 import type { ChaosTest } from "./test.ts";
 
 /** The client's lines, in their order. */
@@ -10,9 +11,7 @@ export class ClientLines {
   #wake = () => {};
 
   constructor(input: Readable) {
-    createInterface({ input })
-      .on("line", (line) => this.#add(line))
-      .on("close", () => this.close());
+    onLines(input, (line) => this.#add(line)).on("end", () => this.close());
   }
 
   /** All lines that have come, or the first `most` of them. Empty only at the end. */

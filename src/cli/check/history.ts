@@ -1,7 +1,7 @@
 /** `lockstep check --history`: checks the saved history of a cluster's clients again. */
 import { createReadStream } from "node:fs";
-import { createInterface } from "node:readline";
 import { checkLinearizability, type HistoryOperation } from "../../fuzz/history/linearizability.ts";
+import { readLines } from "../../support/lines.ts";
 import { cannotBeRead } from "../../support/system-error.ts";
 import {
   badInput,
@@ -56,7 +56,7 @@ async function readHistory(file: string): Promise<readonly HistoryOperation[]> {
   const operations: HistoryOperation[] = [];
   let line = 0;
   try {
-    for await (const text of createInterface({ input: createReadStream(file, "utf8") })) {
+    for await (const text of readLines(createReadStream(file))) {
       line++;
       if (text.trim() !== "") operations.push(parseOperation(text, `${file}, line ${line}`));
     }

@@ -1,5 +1,6 @@
 /** A node in a process of its own. */
 
+import { escapeSeparators } from "../../support/lines.ts";
 import { killChild, signalChild, startChild } from "../../support/processes/children.ts";
 import type { NodeEvents, RunningNode } from "./nodes.ts";
 
@@ -51,7 +52,7 @@ export function startProcess(options: ProcessOptions, events: NodeEvents): Runni
   });
   return {
     isFull: () => child.stdin.writableLength > MAX_UNREAD,
-    write: (line) => void child.stdin.write(`${line}\n`),
+    write: (line) => void child.stdin.write(`${escapeSeparators(line)}\n`),
     pause: () => signalChild(child, "SIGSTOP"),
     resume: () => signalChild(child, "SIGCONT"),
     kill: () => killChild(child),

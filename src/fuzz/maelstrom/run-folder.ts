@@ -11,9 +11,9 @@ import {
   writeFileSync,
 } from "node:fs";
 import { join, resolve } from "node:path";
-import { createInterface } from "node:readline";
 import { pipeline } from "node:stream/promises";
 import { createGzip } from "node:zlib";
+import { readLines } from "../../support/lines.ts";
 
 const BUFFER_LENGTH = 64 * 1024;
 const MAX_STDERR_BYTES = 8 * 1024 * 1024;
@@ -58,8 +58,7 @@ export class LinesFile {
   }
 
   async *read<Line>(): AsyncIterable<Line> {
-    for await (const line of createInterface({ input: createReadStream(this.path) }))
-      yield JSON.parse(line);
+    for await (const line of readLines(createReadStream(this.path))) yield JSON.parse(line);
   }
 
   #flush(): void {

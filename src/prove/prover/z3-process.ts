@@ -1,6 +1,7 @@
 /** A program that answers like `z3 -in`, with the z3 of the package z3-solver. */
-import { createInterface } from "node:readline";
+
 import { init } from "z3-solver";
+import { readLines } from "../../support/lines.ts";
 
 const { Z3, em } = await init();
 
@@ -28,7 +29,7 @@ function answer(text: string): string {
 }
 
 let text = "";
-for await (const line of createInterface({ input: process.stdin })) {
+for await (const line of readLines(process.stdin)) {
   if (line === "(reset)") {
     process.stdout.write(answer(text));
     text = "";

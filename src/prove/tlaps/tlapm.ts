@@ -3,8 +3,8 @@
 import { once } from "node:events";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { createInterface } from "node:readline";
 import { EnvironmentError } from "../../support/environment-error.ts";
+import { onLines } from "../../support/lines.ts";
 import { killChild, runChild, startChild } from "../../support/processes/children.ts";
 import { waitForSolver } from "../../support/processes/patience.ts";
 import { withScratchFolder } from "../../support/scratch.ts";
@@ -82,7 +82,7 @@ export function checkModule(
     child.stdout.resume();
     const output = new TlapmOutput();
     const reported = new Set<number>();
-    createInterface(child.stderr).on("line", (line) => {
+    onLines(child.stderr, (line) => {
       if (!output.read(line)) return;
       run.onProgress?.(output.proved, output.obligations ?? 0);
       for (const step of output.failed) {

@@ -12,9 +12,16 @@ import { type Family, findMembers, listProcesses, signalFamily } from "./family.
 const PROGRAM = `
   let last = "[]";
   const find = (family) => (${findMembers})(family, (${listProcesses})());
-  require("node:readline").createInterface({ input: process.stdin })
-    .on("line", (line) => { if (line === "[]" || line.endsWith("}]")) last = line; })
-    .on("close", () => {
+  let rest = "";
+  const take = (line) => { if (line === "[]" || line.endsWith("}]")) last = line; };
+  process.stdin.setEncoding("utf8")
+    .on("data", (text) => {
+      const lines = (rest + text).split("\\n");
+      rest = lines.pop();
+      lines.forEach(take);
+    })
+    .on("end", () => {
+      take(rest);
       for (const each of JSON.parse(last)) {
         if (each.scratch === undefined) (${signalFamily})(each, "SIGKILL", find);
         else require("node:fs").rm(each.scratch, { recursive: true, maxRetries: 5 }, () => {});

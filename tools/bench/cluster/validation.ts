@@ -1,7 +1,7 @@
 import { createReadStream, createWriteStream, mkdirSync, readdirSync } from "node:fs";
 import { join } from "node:path";
-import { createInterface } from "node:readline";
 import { pipeline } from "node:stream/promises";
+import { readLines } from "../../../src/support/lines.ts";
 import {
   type CheckResult,
   checkPaths,
@@ -82,7 +82,7 @@ async function copyAs(execution: string, from: string, to: string): Promise<void
 async function firstLine(file: string): Promise<string> {
   const input = createReadStream(file);
   try {
-    for await (const line of createInterface({ input })) return line;
+    for await (const line of readLines(input)) return line;
     throw new Error(`${file} is empty`);
   } finally {
     input.destroy();

@@ -5,6 +5,7 @@ import { once } from "node:events";
 import type { Readable, Writable } from "node:stream";
 import { setImmediate as yieldToEventLoop } from "node:timers/promises";
 import { keepWhole } from "../../../../support/keep-whole.ts";
+import { escapeSeparators } from "../../../../support/lines.ts";
 import { killChild, startChild } from "../../../../support/processes/children.ts";
 import { excerpt } from "../../../../support/text.ts";
 import { readAnswer } from "./answer.ts";
@@ -131,7 +132,7 @@ export class ChildAdapter implements Adapter {
       this.#child ??= this.#start();
       this.#waiting = { size: calls.length, answers: [], resolve };
       this.#timer?.refresh();
-      (this.#pipe ?? this.#child.stdin)?.write(`${calls.join("\n")}\n`);
+      (this.#pipe ?? this.#child.stdin)?.write(`${escapeSeparators(calls.join("\n"))}\n`);
       if (this.#pipe !== null) void this.#readBlocking(this.#pipe, this.#waiting);
     });
   }
