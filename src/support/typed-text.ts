@@ -1,11 +1,27 @@
 /** Decodes the files that people type: settings, schedules, mappings and expectations. */
 import type { ParseError } from "jsonc-parser";
-import { encodingOf } from "./encodings.ts";
+import { encodingOf, hidesUtf8 } from "./encodings.ts";
 import { loadPackage } from "./on-demand.ts";
 
 /** The text of a file in UTF-8 or UTF-16, without its byte-order mark. */
 export function decodeText(bytes: Uint8Array): string {
   return new TextDecoder(encodingOf(bytes)).decode(bytes);
+}
+
+/**
+ * The first line that a program has added in another encoding, as `>>` does in PowerShell 5. Null if
+ * the file has one encoding.
+ */
+export function findOtherEncoding(bytes: Uint8Array): { line: number; fault: string } | null {
+  const encoding = encodingOf(bytes);
+  const isOther = (text: string) =>
+    encoding === "utf-8" ? text.includes("\0") : hidesUtf8(text, encoding);
+  const line = decodeText(bytes).split("\n").findIndex(isOther) + 1;
+  if (line === 0) return null;
+
+  const [other, first] = encoding === "utf-8" ? ["UTF-16", "UTF-8"] : ["UTF-8", "UTF-16"];
+  const fault = `this line is in ${other}, and the file begins in ${first}. Save all of it as UTF-8. In PowerShell, append with Add-Content -Encoding utf8`;
+  return { line, fault };
 }
 
 /** Like `JSON.parse`. @throws SyntaxError with the line of the mistake, and its cause */

@@ -45,6 +45,11 @@ export class LineSplitter {
     this.#addPartial(bytes.subarray(end));
   }
 
+  /** The bytes behind the last newline so far. */
+  get rest(): Uint8Array {
+    return Buffer.concat(this.#partial, this.#partialBytes);
+  }
+
   /** No more bytes come. */
   end(): void {
     if (this.#partialBytes > 0) this.#take(decode(this.#takePartial()), WITHOUT_NEWLINE);

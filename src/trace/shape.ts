@@ -107,9 +107,10 @@ export function asArray(value: unknown, name: string): readonly unknown[] {
 export function integer(minimum: number, what: string): Check<unknown> {
   return (value) => {
     if (isInteger(value, minimum)) return;
+    const isLarge = typeof value === "number" && value > MAX_INTEGER;
     throw new FormatError(
       WHOLE_VALUE,
-      `${describeValue(value)} is not ${what}`,
+      `${describeValue(value)} is ${isLarge ? "too large for" : "not"} ${what}`,
       `Write an integer from ${minimum} to ${MAX_INTEGER}${typeof value === "string" ? ", not a string" : ""}`,
     );
   };

@@ -68,7 +68,8 @@ export const integerFrom =
     const number = parseDigits(value) as number;
     if (Number.isInteger(number) && number >= min && number <= MAX_NATURAL) return number;
     const remedy = `Write an integer from ${min} to ${MAX_NATURAL}`;
-    return malformed("", describeFault(value, `not an integer from ${min}`), remedy);
+    const fault = Number(value) > MAX_NATURAL ? "too large" : `not an integer from ${min}`;
+    return malformed("", describeFault(value, fault), remedy);
   };
 
 export const count = integerFrom(0);

@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { parseExpectations, printable } from "../../../trace-check/index.ts";
 import { identityOf } from "../../support/folders.ts";
 import { reasonOf } from "../../support/system-error.ts";
-import { decodeText } from "../../support/typed-text.ts";
+import { decodeText, findOtherEncoding } from "../../support/typed-text.ts";
 import { badInput } from "../command.ts";
 import { requireNonEmpty } from "../options.ts";
 
@@ -20,9 +20,9 @@ export function readExpectations(
   requireNonEmpty("--expect", file);
   if (file === undefined) return undefined;
 
-  let text: string;
+  let bytes: Uint8Array;
   try {
-    text = decodeText(readFileSync(file));
+    bytes = readFileSync(file);
   } catch (error) {
     throw badInput(
       `--expect ${file} cannot be read (${reasonOf(error)}). Check the path, or begin with an empty file.`,
@@ -32,7 +32,7 @@ export function readExpectations(
   if (identity !== null && outputs.some((it) => it !== undefined && identityOf(it) === identity))
     throw badInput(`another option would overwrite ${file}, the --expect file: name another file.`);
 
-  const entries = parseExpectations(text);
+  const entries = findOtherEncoding(bytes) ?? parseExpectations(decodeText(bytes));
   if ("fault" in entries) throw badInput(printable(`${file}:${entries.line}: ${entries.fault}.`));
   return entries;
 }

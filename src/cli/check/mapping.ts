@@ -15,7 +15,7 @@ import {
 } from "../../../trace-check/index.ts";
 import { identityOf, makeFolder } from "../../support/folders.ts";
 import { keepWhole } from "../../support/keep-whole.ts";
-import { decodeText } from "../../support/typed-text.ts";
+import { decodeText, findOtherEncoding } from "../../support/typed-text.ts";
 import { errorText } from "../../support/unknown.ts";
 import { TraceFormatError } from "../../trace/error.ts";
 import { badInput } from "../command.ts";
@@ -40,7 +40,7 @@ export function readMappingFile(file: string): readonly string[] {
       `--mapping ${file} cannot be read (${errorText(error)}). ${keepWhole("lockstep check --write-mapping FILE")} writes one.`,
     );
   }
-  const entries = parseMappingFile(decodeText(bytes));
+  const entries = findOtherEncoding(bytes) ?? parseMappingFile(decodeText(bytes));
   if ("fault" in entries) throw badInput(printable(`${file}:${entries.line}: ${entries.fault}.`));
   return entries;
 }

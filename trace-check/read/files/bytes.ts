@@ -14,7 +14,7 @@ import { TraceFormatError } from "../../../src/trace/error.ts";
 import { cannotRead } from "../../../src/trace/reader.ts";
 import type { Notices } from "./notices.ts";
 import { incompleteGzipNotice, invalidGzip, type Source } from "./source.ts";
-import { WHOLE_FILE } from "./traces.ts";
+import { invalid, WHOLE_FILE } from "./traces.ts";
 
 /** How many bytes a reader gets at a time, at most. */
 export const CHUNK_BYTES = 256 * 1024;
@@ -81,8 +81,12 @@ async function* gunzip(source: Source, notices?: Notices): Bytes {
   let resume = () => {};
   const ended = finished(stream, { writable: false }).catch(() => resume());
   let size = 0;
+  // A power loss can leave zeros behind this position.
+  let contentEnd = 0;
   try {
     for await (const bytes of storedBytesOf(source)) {
+      const last = bytes.findLastIndex((byte) => byte !== 0);
+      if (last >= 0) contentEnd = size + last + 1;
       // zlib ends without an error at a zero byte after a member, whatever follows it.
       for (let at = 0; at < bytes.length && stream.bytesWritten === size + at;) {
         const piece = bytes.subarray(at, at + PACKED_PIECE_BYTES);
@@ -100,13 +104,14 @@ async function* gunzip(source: Source, notices?: Notices): Bytes {
     await ended;
     yield* unpacked;
     if (stream.errored) notices?.add(incompleteGzipNotice(file));
-    else if (stream.bytesWritten < size)
-      notices?.add(describeRest(file, size - stream.bytesWritten));
+    else if (stream.bytesWritten < contentEnd) rejectRest(file, size - stream.bytesWritten);
   } finally {
     stream.destroy();
   }
 }
 
-function describeRest(file: string, bytes: number): string {
-  return `${file}: the last ${bytes} bytes were not read, because zeros come before them. Compress the original lines again, and check those`;
+/** @throws TraceFormatError */
+function rejectRest(file: string, bytes: number): never {
+  const problem = `the last ${bytes} bytes cannot be read, because zeros come before them`;
+  invalid({ file, line: WHOLE_FILE }, "", problem, "Compress the original lines again");
 }

@@ -2,9 +2,10 @@
  * Reads the lines of a file. It may be compressed, in UTF-16, unfinished, or have any line ends.
  */
 
-import { encodingOf } from "../../../src/support/encodings.ts";
+import { isUtf8 } from "node:buffer";
+import { encodingOf, hidesUtf8, isGzip } from "../../../src/support/encodings.ts";
 import { requireHeap } from "../../../src/support/heap.ts";
-import { FormatError, TraceFormatError } from "../../../src/trace/error.ts";
+import { FormatError, TraceFormatError, WHOLE_VALUE } from "../../../src/trace/error.ts";
 import { LineSplitter } from "../../../src/trace/lines.ts";
 import { bytesOf } from "./bytes.ts";
 import type { Notices } from "./notices.ts";
@@ -42,7 +43,9 @@ export async function* linesOf(source: Source, notices?: Notices): AsyncGenerato
   let line = 0;
   const noteLoss = (what: string) =>
     notices?.add(`${source.file}: ${what} ${LOSS}`, "lostCharacters");
+  let encoding: ReturnType<typeof encodingOf> = "utf-8";
   const splitter = new LineSplitter((whole, hasEnd) => {
+    if (encoding !== "utf-8" && hidesUtf8(whole, encoding)) throw twoEncodings();
     line++;
     // A power loss can leave zeros at the end of a file. `trim` also removes a byte-order mark.
     const text = (whole.includes("\0") ? whole.replaceAll("\0", "") : whole).trim();
@@ -54,8 +57,11 @@ export async function* linesOf(source: Source, notices?: Notices): AsyncGenerato
   let decode: ReturnType<typeof decoderFor> | undefined;
   try {
     for await (const bytes of bytesOf(source, notices)) {
-      if (decode === undefined) requireUnpacked(source.file, bytes);
-      decode ??= decoderFor(bytes, noteLoss);
+      if (decode === undefined) {
+        requireUnpacked(source.file, bytes);
+        encoding = encodingOf(bytes);
+        decode = decoderFor(encoding, noteLoss);
+      }
       if (line > 0) requireHeap();
       const chunk = decode(bytes);
       for (let start = 0; start < chunk.length; start += PIECE_BYTES) {
@@ -64,6 +70,9 @@ export async function* linesOf(source: Source, notices?: Notices): AsyncGenerato
         if (line >= endLine) return;
       }
     }
+    // The file ends in the middle of a character. A lone brace makes that a line that is cut off.
+    if (isCutInCharacter(splitter.rest)) lines.push({ text: "{", line: line + 1, hasEnd: false });
+    else splitter.end();
   } catch (error) {
     if (!(error instanceof FormatError)) throw error;
     // An error in a line that is not wanted does not matter.
@@ -71,21 +80,24 @@ export async function* linesOf(source: Source, notices?: Notices): AsyncGenerato
     yield lines;
     return;
   }
-  try {
-    splitter.end();
-  } catch {
-    // The file ends in the middle of a character. A lone brace makes that a line that is cut off.
-    lines.push({ text: "{", line: line + 1, hasEnd: false });
-  }
   if (lines.length > 0) yield lines;
 }
 
-/** Chooses by the first bytes of a file how to convert it to UTF-8 with newlines. */
+/** A last line may also be invalid because a program has added it in another encoding. */
+function isCutInCharacter(rest: Uint8Array): boolean {
+  return !isUtf8(rest) && encodingOf(rest) === "utf-8" && !isGzip(rest);
+}
+
+function twoEncodings(): FormatError {
+  const problem = "the file begins in UTF-16, and goes on in UTF-8";
+  return new FormatError(WHOLE_VALUE, problem, "Write all of it in UTF-8");
+}
+
+/** Gives a function that converts the bytes of a file to UTF-8 with newlines. */
 function decoderFor(
-  first: Uint8Array,
+  encoding: ReturnType<typeof encodingOf>,
   noteLoss: (what: string) => void,
 ): (bytes: Uint8Array) => Uint8Array {
-  const encoding = encodingOf(first);
   const utf16 = encoding === "utf-8" ? null : new TextDecoder(encoding);
   // Whether a lone return ends each line. Undefined until the first chunk has decided it.
   let endsWithReturns: boolean | undefined;

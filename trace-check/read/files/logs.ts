@@ -1,5 +1,6 @@
 /** Finds the lines of a trace in a program's log, where the decoder has found no header. */
 import { isObject } from "../../kernel/json.ts";
+import { cutSuffix, findObjectStart } from "./framing.ts";
 import { linesOf } from "./lines.ts";
 import type { Source } from "./source.ts";
 import { invalid, NeedsUnpacking } from "./traces.ts";
@@ -10,11 +11,19 @@ export const HEADER_TEXT = /format\\*"\s*:\s*\\*"lockstep-raft-(wire|handlers|tr
 /** It keeps the header and the lines of a trace, in any format. */
 export const TRACE_FILTER = `grep -hiE 'lockstep-raft-|"(sent|received|applied|restarted|state|action|asked|answered)" *:'`;
 
-/** The JSON object of a line, which may follow a prefix. Null if it has none. */
-export function parseRecord(text: string): Readonly<Record<string, unknown>> | null {
-  const start = text.search(/\{\s*"/);
+/**
+ * The JSON object of a line, which may follow a prefix. Null if it has none.
+ *
+ * @param mayHaveSuffix false where text behind it shows a quote, as in source code
+ */
+export function parseRecord(
+  text: string,
+  { mayHaveSuffix = true } = {},
+): Readonly<Record<string, unknown>> | null {
+  const start = findObjectStart(text);
+  if (start < 0) return null;
   try {
-    return start < 0 ? null : JSON.parse(text.slice(start));
+    return JSON.parse(((mayHaveSuffix && cutSuffix(text)) || text).slice(start));
   } catch {
     return null;
   }

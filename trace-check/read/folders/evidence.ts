@@ -118,7 +118,10 @@ class Evidence {
   /** Gives the record that could be a line of the known traces. It takes any other line itself. */
   #findTraceLine(text: string): LoggedRecord | undefined {
     // Only a log wraps the lines of a trace in records of its own.
-    const records = listRecords(text, { isUnwrapped: this.#isLog });
+    const records = listRecords(text, {
+      isUnwrapped: this.#isLog,
+      mayHaveSuffix: this.#mayHavePrefix,
+    });
     const header = records.find(({ fields }) => isHeader(fields));
     if (header !== undefined) {
       this.#addHeader(header);

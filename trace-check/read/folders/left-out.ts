@@ -9,9 +9,10 @@ import { HEADER_TEXT } from "../files/logs.ts";
 import { firstValueOf } from "../files/sections.ts";
 import { isArchiveName, mayHoldTrace } from "./archives.ts";
 import type { Finding } from "./evidence.ts";
-import { isEditorsFile, isLogName, isPutAside, nameUnpacked } from "./names.ts";
+import { isEditorsFile, isLogName, isPutAside, isTextName, nameUnpacked } from "./names.ts";
 import type { PartFinder } from "./parts.ts";
 import { isBinary, listRecords, readAnyLines, readFirstLines } from "./records.ts";
+import { hasHeaderText } from "./unread-header.ts";
 
 /** The note on the files without a header names at most so many. */
 const MAX_NAMES = 3;
@@ -44,8 +45,10 @@ export async function describeLeftOut(
   const doubtful: string[] = [];
   for (const [file, finding] of files) {
     if (!statsOf(file)?.isFile()) continue;
-    if (TRACE_FORMAT.test(String(fieldsOf(await firstValueOf({ file })).format))) whole.push(file);
+    const { format } = fieldsOf(await firstValueOf({ file }, { mayHaveSuffix: false }));
+    if (TRACE_FORMAT.test(String(format))) whole.push(file);
     else if (finding === "doubt" || (await mayHideTrace(file, parts))) doubtful.push(file);
+    else if (await hasHeaderText(file)) whole.push(file);
     else if (finding === "quote" || (await deservesNote(file))) others.push(file);
   }
 
@@ -61,10 +64,11 @@ export async function describeLeftOut(
   return { notes, unreadTraces };
 }
 
-/** Whether the file is packed, and may have a trace or a part of one. */
+/** Whether the file is packed or cannot be opened, and may have a trace or a part of one. */
 async function mayHideTrace(file: string, parts: PartFinder): Promise<boolean> {
   if (isArchiveName(file)) return await mayHoldTrace(file, await openSuspicion(parts));
-  return nameUnpacked(file) !== file && (await search(file, () => true)) === "unreadable";
+  const mayBeLog = nameUnpacked(file) !== file || isTextName(file);
+  return mayBeLog && (await search(file, () => true)) === "unreadable";
 }
 
 /** Whether the name is that of a log, or some text looks like a line of any trace. */

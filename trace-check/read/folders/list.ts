@@ -1,8 +1,8 @@
 /** Lists the trace files at some paths. */
 
-import { readdirSync, statSync } from "node:fs";
-import { join, resolve } from "node:path";
-import { statsOf } from "../../../src/support/folders.ts";
+import { readdirSync, realpathSync, statSync } from "node:fs";
+import { join, resolve, sep } from "node:path";
+import { identityOf, statsOf } from "../../../src/support/folders.ts";
 import { codeOf, reasonOf } from "../../../src/support/system-error.ts";
 import { hasTraceExtension, isTrace, isTraceInFolder } from "../files/recognize.ts";
 import type { Source } from "../files/source.ts";
@@ -43,7 +43,11 @@ export async function listTraces(
       if (!sources.has(resolve(file))) sources.set(resolve(file), { file });
   }
   const { malformed, notes } = lister;
-  const unreadTraces = [...lister.unreadTraces].filter((file) => !sources.has(resolve(file)));
+  // A link gives one file several paths.
+  const read = new Set(
+    lister.unreadTraces.size === 0 ? [] : sources.values().map(({ file }) => identityOf(file)),
+  );
+  const unreadTraces = [...lister.unreadTraces].filter((file) => !read.has(identityOf(file)));
   return { sources: [...sources.values()], malformed, notes, unreadTraces };
 }
 
@@ -64,7 +68,10 @@ class FileLister {
     const stats = this.#tryReading(path, () => statSync(path));
     if (stats === undefined) return [];
     if (!stats.isDirectory()) return [path];
-    const { traces, skipped, copies, parts } = await sortOut([...this.#walk(path)], this.#options);
+    const links: string[] = [];
+    const files = [...this.#walk(path, links)];
+    for (const link of links) await this.#weighLink(link, path);
+    const { traces, skipped, copies, parts } = await sortOut(files, this.#options);
     if (traces.length === 0 && this.malformed.length === faults)
       this.#report(path, "no trace (*.ndjson) is below this folder. Name one that has some.");
     const leftOut = await describeLeftOut(path, skipped, copies, parts);
@@ -74,16 +81,26 @@ class FileLister {
   }
 
   /** The files below a folder, by name. Links to folders are not followed: they may form a cycle. */
-  *#walk(folder: string): Generator<string> {
+  *#walk(folder: string, links: string[]): Generator<string> {
     const entries =
       this.#tryReading(folder, () => readdirSync(folder, { withFileTypes: true })) ?? [];
     for (const entry of entries.sort((a, b) => (a.name < b.name ? -1 : 1))) {
       const file = join(folder, entry.name);
-      if (entry.isDirectory()) yield* this.#walk(file);
-      else if (entry.isSymbolicLink() && statsOf(file)?.isDirectory())
-        this.notes.push(`${file}: not read, because it is a link to a folder. Name it to check it`);
+      if (entry.isDirectory()) yield* this.#walk(file, links);
+      else if (entry.isSymbolicLink() && statsOf(file)?.isDirectory()) links.push(file);
       else yield file;
     }
+  }
+
+  /** A link such as `latest` leads to files that are read anyway. Any other may hide traces. */
+  async #weighLink(link: string, folder: string): Promise<void> {
+    this.notes.push(`${link}: not read, because it is a link to a folder. Name it to check it`);
+    const [target = "", own = ""] = [link, folder].map((it) => join(realpathSync(it), sep));
+    if (target.startsWith(own) || own.startsWith(target)) return;
+
+    // Its own lister, because a folder that nobody has named must cause no error.
+    for (const file of new FileLister({}).#walk(link, []))
+      if (statsOf(file)?.isFile() && (await isTraceFile(file))) this.unreadTraces.add(file);
   }
 
   /** Undefined if the path cannot be read. That is reported. */

@@ -47,3 +47,8 @@ export function nameUnrotated(file: string): string {
   const name = basename(nameUnpacked(file)).replace(LAST_COUNT, "").replace(INNER_COUNT, "");
   return join(dirname(file), name);
 }
+
+/** Whether the name says that the file is text. A packed file with such a name hides that text. */
+export function isTextName(file: string): boolean {
+  return LOG_NAME.test(file) || /\.(json|txt|out|trace)$/i.test(file);
+}

@@ -87,7 +87,7 @@ export class PartFinder {
 export async function beginsWithHeader(file: string): Promise<boolean> {
   const [text = ""] = await readFirstLines(file, 1);
   const isPossible = text.startsWith("{") || mayHavePrefix(file);
-  const [record] = isPossible ? listRecords(text, { isUnwrapped: true }) : [];
+  const [record] = isPossible ? listRecords(text, { isUnwrapped: true, mayHaveSuffix: false }) : [];
   return record !== undefined && isHeader(record.fields);
 }
 

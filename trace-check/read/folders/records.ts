@@ -4,10 +4,11 @@ import { isObject } from "../../../src/support/unknown.ts";
 import { TraceFormatError } from "../../../src/trace/error.ts";
 import { MAX_LINE_BYTES } from "../../../src/trace/format.ts";
 import { bytesOf } from "../files/bytes.ts";
+import { findObjectStart } from "../files/framing.ts";
 import { parseRecord } from "../files/logs.ts";
 import { requireUnpacked } from "../files/source.ts";
 
-/** A JSON object that ends a line, or a field of a line. */
+/** The JSON object of a line, or a field of a line. */
 export interface LoggedRecord {
   readonly fields: Readonly<Record<string, unknown>>;
   /** The text before it, such as a logger's time or the words of a test. */
@@ -93,14 +94,18 @@ export function isHeader({ format }: LoggedRecord["fields"]): boolean {
  * The record of a line.
  *
  * @param isUnwrapped also lists those in its fields, as Docker, journald and logfmt write them
+ * @param mayHaveSuffix as for `parseRecord`
  */
-export function listRecords(text: string, { isUnwrapped = false } = {}): readonly LoggedRecord[] {
+export function listRecords(
+  text: string,
+  { isUnwrapped = false, mayHaveSuffix = true } = {},
+): readonly LoggedRecord[] {
   if (!text.includes("{")) return [];
   const records: LoggedRecord[] = [];
   const add = (value: unknown, depth: number): void => {
-    const fields = typeof value === "string" ? parseRecord(value) : value;
+    const fields = typeof value === "string" ? parseRecord(value, { mayHaveSuffix }) : value;
     if (!isObject(fields)) return;
-    const prefix = typeof value === "string" ? value.slice(0, value.search(/\{\s*"/)) : "";
+    const prefix = typeof value === "string" ? value.slice(0, findObjectStart(value)) : "";
     records.push({ fields, prefix: prefix.trim() });
     if (isUnwrapped && depth < MAX_WRAPPING)
       for (const inner of Object.values(fields)) add(inner, depth + 1);

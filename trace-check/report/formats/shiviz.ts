@@ -7,6 +7,7 @@
 import type { TraceToCheck } from "../../read/files/traces.ts";
 import type { Verdict } from "../../search/steps/engine.ts";
 import { describeEvent } from "../explain/event-text.ts";
+import { printable } from "./result.ts";
 
 /** The patterns to enter in ShiViz: one for an event, and one for the line between executions. */
 export const SHIVIZ_EVENT = "(?<host>\\S*) (?<clock>{.*})\\n(?<event>.*)";
@@ -18,7 +19,7 @@ type ClockByName = Record<string, number>;
  * One execution: a heading, then two lines for each event, up to the divergence if there is one.
  */
 export function* shivizLines(trace: TraceToCheck, verdict: Verdict): Generator<string> {
-  yield `=== ${trace.name} ===`;
+  yield `=== ${printable(trace.name)} ===`;
   const clocks = new Map<string, ClockByName>();
   const sent = new Map<string, ClockByName>();
   for (const [position, event] of trace.events.slice(0, verdict.eventsChecked).entries()) {
@@ -35,6 +36,7 @@ export function* shivizLines(trace: TraceToCheck, verdict: Verdict): Generator<s
       position === verdict.divergence?.event ? `DIVERGES (${verdict.divergence.kind})  ` : "";
     yield `${host} ${JSON.stringify(clock)}`;
     const summary = trace.isWire ? trace.summaries?.[position] : undefined;
-    yield `${mark}${summary ?? describeEvent(event)}`;
+    // A newline in an id or a command would begin another event.
+    yield printable(`${mark}${summary ?? describeEvent(event)}`);
   }
 }

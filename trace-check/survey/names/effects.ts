@@ -44,7 +44,8 @@ export function isWellFounded({ evidence, field, right }: Guess): boolean {
 /** Whether a fault may stay unseen without this entry. In a wire trace, a missing field has a meaning. */
 export function mayShowFault(rule: Rule, census: Census): boolean {
   const { place, field, right } = rule;
-  if (!census.isWire) return false;
+  // Without a commit index, an early commit shows only if its entry is applied.
+  if (!census.isWire) return place === "state" && field === "commitIndex";
 
   // An unread reply may be a second vote. An unread acknowledgement matters only if all are.
   if (field === "kind")

@@ -14,6 +14,7 @@ import {
   listCandidates,
   listOpenObjects,
 } from "./candidates.ts";
+import { mayBeCommitIndex } from "./commit.ts";
 import { FIELD_NAMES } from "./field-names.ts";
 import { guessFlag } from "./flags.ts";
 import { type Evidence, type Guess, isAnswer, makeGuess } from "./guess.ts";
@@ -84,7 +85,7 @@ export function guessFields(
     const flag = candidates.flatMap((it) => guessFlag(gap.field, it, group) ?? []).find(isAllowed);
     if (flag !== undefined) guesses.push(flag);
 
-    for (const guess of guessByValues(gap, options))
+    for (const guess of guessByValues(gap, options, census))
       (guess.evidence === "none" ? guesses : byValues).push(guess);
     byValues.unshift(...guessConstant(gap, options).filter(isAllowed));
   }
@@ -253,7 +254,7 @@ function weighName(gap: Gap, named: Option): Evidence {
   return named.guess.source.word === undefined ? "name" : "values";
 }
 
-function guessByValues(gap: Gap, options: readonly Option[]): readonly Guess[] {
+function guessByValues(gap: Gap, options: readonly Option[], census: Census): readonly Guess[] {
   const { field, kind, sightings } = gap;
 
   // Terms change less often than indexes do.
@@ -268,7 +269,7 @@ function guessByValues(gap: Gap, options: readonly Option[]): readonly Guess[] {
     if (field === "term" && terms.length < (kind ? sightings : lacking).length) return [];
 
     const fits = gap.isLacking && !isAlwaysZero(option) && isPlausible(field, option);
-    if (!fits) return isWorthTrial(gap, option) ? [option.guess] : [];
+    if (!fits) return isWorthTrial(gap, option, census) ? [option.guess] : [];
 
     // The places of a tuple have no names.
     const isOnlyPlace = options.length === 1 && /^\d$/.test(option.path);
@@ -276,7 +277,8 @@ function guessByValues(gap: Gap, options: readonly Option[]): readonly Guess[] {
   });
 }
 
-function isWorthTrial({ field, hasDefault }: Gap, option: Option): boolean {
+function isWorthTrial({ field, hasDefault }: Gap, option: Option, census: Census): boolean {
+  if (field === "commitIndex") return !isAlwaysZero(option) && mayBeCommitIndex(option, census);
   // A missing matchIndex acknowledges the whole request. So a 0 says something else.
   if (field === "matchIndex") return !/\b(term|commit)\b/.test(option.words);
   return !isAlwaysZero(option) && (hasDefault || WORTH_A_TRIAL.includes(field));
