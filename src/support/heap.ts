@@ -32,7 +32,11 @@ let limit: number | undefined;
  */
 export function isHeapFull(more = 0): boolean {
   limit ??= oldGenerationLimit();
-  if (countUsedBytes() + more < COLLECT_ABOVE * limit) return false;
+  const isNearlyFull = () => countUsedBytes() + more >= COLLECT_ABOVE * (limit ?? 0);
+  if (!isNearlyFull()) return false;
+  // Most garbage is young, and to free only that is far quicker.
+  collect({ type: "minor" });
+  if (!isNearlyFull()) return false;
   collectGarbage();
   return countUsedBytes() + more > FULL_ABOVE * limit;
 }
@@ -44,9 +48,17 @@ export function requireHeap(more = 0): void {
 
 /** Frees at once what is no longer needed. V8 would first let the heap grow. */
 export function collectGarbage(): void {
-  setFlagsFromString("--expose-gc");
-  runInNewContext("gc")();
+  collect({ type: "major" });
 }
+
+type Collect = (options: { type: "minor" | "major" }) => void;
+let gc: Collect | undefined;
+
+const collect: Collect = (options) => {
+  if (gc === undefined) setFlagsFromString("--expose-gc");
+  gc ??= runInNewContext("gc") as Collect;
+  gc(options);
+};
 
 /** The young generation counts too: one collection may move all of it into the old one. */
 function countUsedBytes(): number {

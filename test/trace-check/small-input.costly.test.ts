@@ -8,7 +8,7 @@ import { readHandlerHeader } from "../../trace-check/read/handlers/call.ts";
 import { Cluster } from "../../trace-check/search/safe-raft/cluster.ts";
 import { MAX_INITIAL_INDEX } from "../../trace-check/search/safe-raft/start.ts";
 import { HEADER } from "./handlers/lines.ts";
-import { appending, checkWithHeap } from "./small-input.setup.ts";
+import { appending, checkWithHeap, replicating } from "./small-input.setup.ts";
 
 test("initial snapshots at the limit need little memory", async () => {
   const state = { currentTerm: 1, log: [], snapshotIndex: MAX_INITIAL_INDEX, snapshotTerm: 1 };
@@ -43,6 +43,19 @@ test("large batches end in the message about memory, and not in an abort of V8",
   expect(await checkWithHeap(56, [header, ...calls.slice(0, 20)])).toMatchObject({
     certified: true,
   });
+});
+
+test.each([
+  [64, 50, 2000],
+  [48, 5, 24_000],
+])("a heap of %i MiB gives advice for a wire trace with %i batches of %i", async (heap, ...size) => {
+  const { malformed, uncertified } = await checkWithHeap(heap, replicating(...size));
+  expect(malformed[0]?.message ?? uncertified[0]?.reason).toContain("--max-old-space-size");
+});
+
+test("a small heap still has room for a large batch, and for a long command", async () => {
+  const lines = JSON.stringify(replicating(2, 2000)).replaceAll('"c7"', `"${"x".repeat(2 ** 19)}"`);
+  expect(await checkWithHeap(64, JSON.parse(lines))).toMatchObject({ certified: true });
 });
 
 test.each([

@@ -29,3 +29,30 @@ export function appending(entriesALine: number): readonly object[] {
   }));
   return [{ ...HEADER, servers: ["n1"] }, ...calls];
 }
+
+/** A correct wire trace, in which one follower gets so many batches of entries. */
+export function replicating(batches: number, entriesABatch: number): readonly object[] {
+  const lines: object[] = [{ format: "lockstep-raft-wire", version: 1, servers: HEADER.servers }];
+  const call = (request: object, reply: object) => {
+    const same = { id: lines.length, term: 1 };
+    lines.push(
+      { server: "n1", sent: { ...request, ...same, to: "n2" } },
+      { server: "n2", received: { ...request, ...same, from: "n1" } },
+      { server: "n2", sent: { ...reply, ...same, to: "n1" } },
+      { server: "n1", received: { ...reply, ...same, from: "n2" } },
+    );
+  };
+  call(
+    { type: "RequestVoteRequest", lastLogIndex: 0, lastLogTerm: 0 },
+    { type: "RequestVoteResponse", voteGranted: true },
+  );
+  for (let last = 0; last < batches * entriesABatch; last += entriesABatch) {
+    const entries = Array.from({ length: entriesABatch }, (_, at) => ({ term: 1, command: `c${last + at}` }));
+    const place = { prevLogIndex: last, prevLogTerm: Math.min(last, 1), leaderCommit: last };
+    call(
+      { type: "AppendEntriesRequest", ...place, entries },
+      { type: "AppendEntriesResponse", success: true, matchIndex: last + entriesABatch },
+    );
+  }
+  return lines;
+}

@@ -32,3 +32,10 @@ export function hasWholeObject(text: string): boolean {
   }
   return false;
 }
+
+/** About how many objects a line has. A brace inside a string counts too. */
+export function countObjects(text: string): number {
+  let count = 0;
+  for (let at = text.indexOf("{"); at >= 0; at = text.indexOf("{", at + 1)) count++;
+  return count;
+}

@@ -19,6 +19,7 @@ import {
   type OnStage,
   rejectAtHeader,
 } from "../feed.ts";
+import { takeWithinHeap } from "../within-heap.ts";
 import { findOmitted, listPasts, type Missing, searchCompleted } from "../past/for-wire.ts";
 import { Stuck } from "./stuck.ts";
 
@@ -179,10 +180,9 @@ export class WireCertifier {
         kernel.begin(start);
         kernel.forget((step) => part.needed.has(step));
         for (const moves of part.moves) {
-          kernel.take(moves);
+          takeWithinHeap(kernel, moves);
           if (kernel.rejection) return { verdict: kernel.rejection, certificate: null };
           if (++done % 512 !== 0) continue;
-          requireHeap();
           onStage?.(
             () => `${activity}: explained ${withCommas(done)} of ${withCommas(count)} lines`,
           );
