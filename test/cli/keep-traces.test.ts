@@ -1,17 +1,16 @@
 /** No option writes over a trace, also if that trace is not among the command's inputs. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { gzipSync, zstdCompressSync } from "node:zlib";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { checkCommand } from "../../src/cli/check/check.ts";
 import { exploreCommand } from "../../src/cli/explore/explore.ts";
 import { fuzzCommand } from "../../src/cli/fuzz/fuzz.ts";
 import { requireNoTrace } from "../../src/cli/keep-traces.ts";
+import { makeTemporaryFolder } from "../temporary.ts";
 import { check } from "../trace-check/reports/run-check.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "lockstep-keep-traces-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = makeTemporaryFolder();
 
 const CORRECT = "docs/examples/three-servers.ndjson";
 const FAILING = "docs/examples/votes-twice.ndjson";

@@ -48,10 +48,13 @@ test("large batches end in the message about memory, and not in an abort of V8",
 test.each([
   [64, 50, 2000],
   [48, 5, 24_000],
-])("a heap of %i MiB gives advice for a wire trace with %i batches of %i", async (heap, ...size) => {
-  const { malformed, uncertified } = await checkWithHeap(heap, replicating(...size));
-  expect(malformed[0]?.message ?? uncertified[0]?.reason).toContain("--max-old-space-size");
-});
+])(
+  "a heap of %i MiB gives advice for a wire trace with %i batches of %i",
+  async (heap, ...size) => {
+    const { malformed, uncertified } = await checkWithHeap(heap, replicating(...size));
+    expect(malformed[0]?.message ?? uncertified[0]?.reason).toContain("--max-old-space-size");
+  },
+);
 
 test("a small heap still has room for a large batch, and for a long command", async () => {
   const lines = JSON.stringify(replicating(2, 2000)).replaceAll('"c7"', `"${"x".repeat(2 ** 19)}"`);

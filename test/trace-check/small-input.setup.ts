@@ -47,7 +47,10 @@ export function replicating(batches: number, entriesABatch: number): readonly ob
     { type: "RequestVoteResponse", voteGranted: true },
   );
   for (let last = 0; last < batches * entriesABatch; last += entriesABatch) {
-    const entries = Array.from({ length: entriesABatch }, (_, at) => ({ term: 1, command: `c${last + at}` }));
+    const entries = Array.from({ length: entriesABatch }, (_, at) => ({
+      term: 1,
+      command: `c${last + at}`,
+    }));
     const place = { prevLogIndex: last, prevLogTerm: Math.min(last, 1), leaderCommit: last };
     call(
       { type: "AppendEntriesRequest", ...place, entries },

@@ -1,14 +1,11 @@
 /** Nothing is green beside lines of a trace that were not read. */
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { gzipSync, zstdCompressSync } from "node:zlib";
-import { afterAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { zipOf } from "../../src/support/zip.ts";
+import { makeTemporaryFolder } from "../temporary.ts";
 import { check } from "./reports/run-check.ts";
-
-const home = mkdtempSync(join(tmpdir(), "lockstep-unread-"));
-afterAll(() => rmSync(home, { recursive: true }));
 
 const readLines = (name: string) =>
   readFileSync(`docs/examples/${name}.ndjson`, "utf8").trimEnd().split("\n");
@@ -21,7 +18,7 @@ const toUtf16 = (text: string) => Buffer.from(`\ufeff${text}`, "utf16le");
 
 /** A new folder with a correct trace, and this file. */
 function makeFolder(name: string, content: string | Uint8Array): string {
-  const folder = mkdtempSync(join(home, "traces-"));
+  const folder = makeTemporaryFolder();
   writeFileSync(join(folder, "correct.ndjson"), toText(CORRECT));
   writeFileSync(join(folder, name), content);
   return folder;

@@ -19,8 +19,8 @@ import {
   type OnStage,
   rejectAtHeader,
 } from "../feed.ts";
-import { takeWithinHeap } from "../within-heap.ts";
 import { findOmitted, listPasts, type Missing, searchCompleted } from "../past/for-wire.ts";
+import { takeWithinHeap } from "../within-heap.ts";
 import { Stuck } from "./stuck.ts";
 
 /** How the rules have read a trace. Its indexes are as the trace numbers them. */
