@@ -28,7 +28,7 @@ test.each([0, 8])("two members of gzip with %i zeros between them", async (zeros
   const file = join(folder, `${zeros}.ndjson.gz`);
   const [first, second] = [gzipSync(textOf(lines.slice(0, 3))), gzipSync(textOf(lines.slice(3)))];
   writeFileSync(file, Buffer.concat([first, Buffer.alloc(zeros), second]));
-  expect((await passOf(file)).includes("bytes were not read")).toBe(zeros > 0);
+  expect(await checkTraces(file)).toMatchObject({ passed: zeros === 0 });
 });
 
 describe("a file of gzip with many pieces", () => {
@@ -55,9 +55,12 @@ describe("a file of gzip with many pieces", () => {
     await expect(read(damaged)).rejects.toThrow("cannot be decompressed");
   });
 
-  test("names the bytes after zeros", async () => {
-    const { notices } = await read(Buffer.concat([packed, Buffer.alloc(8), packed]));
-    expect(notices).toContain(`the last ${8 + packed.length} bytes were not read`);
+  test("is an error if more follows zeros, and whole if only they follow", async () => {
+    const padded = Buffer.concat([packed, Buffer.alloc(8)]);
+    await expect(read(Buffer.concat([padded, packed]))).rejects.toThrow(
+      `the last ${8 + packed.length} bytes cannot be read`,
+    );
+    expect(await read(padded)).toEqual({ text, notices: "[]" });
   });
 });
 

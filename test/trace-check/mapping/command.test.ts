@@ -38,9 +38,12 @@ test("a guess gives no verdict on a faulty trace, and the written mapping fails 
   await expect(check("--write-mapping", file, safe)).rejects.toThrow("would overwrite");
 });
 
-test("a pass prints its guess, and says that it did not see a commit under an unlike name", async () => {
+test("a pass prints its guess, and says that it did not see a commit under an ignored name", async () => {
   expect((await check(safe)).stdout).toMatch(new RegExp(`^PASSED.*${RIGHT}`, "s"));
-  const { unseen } = await checkTraces({ lines: [toText(alone, "zenith")] });
+  const { unseen } = await checkTraces(
+    { lines: [toText(alone, "zenith")] },
+    { mapping: "state.ignore=zenith" },
+  );
   expect(unseen).toEqual(["commits", "applied commands", "members"]);
 });
 

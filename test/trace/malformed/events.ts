@@ -106,7 +106,7 @@ export const malformedEvents: readonly Malformed[] = [
     "an index past 32 bits",
     { server: "a", seq: 1, action: "Apply", index: 2 ** 31 },
     "index",
-    /2147483648 is not the index/,
+    /2147483648 is too large for the index/,
   ),
   badEvent(
     "a command that is an object",
