@@ -1,10 +1,10 @@
 import type { Index } from "../core/index.ts";
 import { BYTES, checkedAnswer, checkMachine } from "./machine/checks.ts";
+import { noteWrapped } from "./machine/layers.ts";
 import { readSnapshot } from "./machine/read-snapshot.ts";
-import { watchRestored } from "./machine/shown-states.ts";
+import { watchRestored } from "./machine/sightings.ts";
 import { MARKS } from "./machine/snapshot-marks.ts";
 import { mapSnapshot } from "./machine/stable-cursor.ts";
-import { noteWrapped } from "./machine/used-machines.ts";
 import type { Outcome } from "./running-server.ts";
 import type { AsyncStateMachine, CommandContext } from "./state-machine.ts";
 import { mapResult } from "./thenable.ts";
@@ -56,7 +56,7 @@ export class BytesMachine implements AsyncStateMachine {
   constructor(machine: BytesStateMachine | BytesCursorStateMachine) {
     checkMachine(machine, "in the BytesMachine");
     this.#machine = machine;
-    noteWrapped(this, machine, BYTES);
+    noteWrapped(this, { inner: machine, form: BYTES });
     this.snapshotIsCopy = machine.snapshotIsCopy === true;
     this.timestamps = machine.timestamps === true;
   }

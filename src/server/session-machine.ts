@@ -1,27 +1,23 @@
 import type { Command, Index } from "../core/index.ts";
+import { computeAnswerBytes } from "./heap-shares.ts";
 import { checkedAnswer, checkMachine, TEXTS } from "./machine/checks.ts";
-import { FirstAnswers } from "./machine/first-answers.ts";
+import { type FirstAnswer, FirstAnswers } from "./machine/first-answers.ts";
+import { findInnermost, noteWrapped } from "./machine/layers.ts";
 import { readSnapshot } from "./machine/read-snapshot.ts";
-import { watchRestored, watchRestoredParts } from "./machine/shown-states.ts";
-import { MARKS } from "./machine/snapshot-marks.ts";
+import { watchRestored, watchRestoredParts } from "./machine/sightings.ts";
 import { mapSnapshot } from "./machine/stable-cursor.ts";
-import { findInnermost, noteWrapped } from "./machine/used-machines.ts";
 import {
   decodeSessionCommand,
   PROBE,
   type SessionAnswer,
   type SessionCommand,
 } from "./session-commands.ts";
+import { type Answered, SessionsReader, writeSessions } from "./session-text.ts";
 import { checkSettings, POSITIVE_INTEGER, type SettingsOf } from "./settings/settings.ts";
-import { type AnsweredKey, AnsweredKeys } from "./state-machine/answered-keys.ts";
 import { DEFAULT_MAX_SESSIONS, type StoreOptions } from "./state-machine/index.ts";
-import {
-  AnswerLimit,
-  type Answers,
-  answersOfSessions,
-  FORGOTTEN,
-} from "./state-machine/remembered-answers.ts";
-import { readLimit, type Session, Sessions } from "./state-machine/sessions.ts";
+import { FORGOTTEN, keepText, recallText } from "./state-machine/kept-answers.ts";
+import { KeyedAnswers } from "./state-machine/keyed-answers.ts";
+import { readLimit, Sessions } from "./state-machine/sessions.ts";
 import type {
   AnyStateMachine,
   CommandContext,
@@ -30,27 +26,13 @@ import type {
 } from "./state-machine.ts";
 import { mapResult } from "./thenable.ts";
 
-interface Answered {
-  answer: string;
-}
-
-type Remembered = Answered | typeof FORGOTTEN;
-
-interface SessionState {
-  readonly sessions: ReturnType<Sessions<Remembered>["list"]>;
-  readonly answered: readonly AnsweredKey<Remembered>[];
-}
-
 const SETTINGS: SettingsOf<StoreOptions> = { maxSessions: POSITIVE_INTEGER };
 
 /** The most characters of its command that a remembered answer may keep in memory besides its own. */
 const MAX_UNCOUNTED_CHARACTERS = 256;
 
-/** A snapshot is this prefix, the sessions as JSON, a line break, and the user's snapshot. */
-const PREFIX = "§sessions ";
-
-/** The prefix, and the beginning of that JSON. */
-const MARK = MARKS.SessionMachine;
+/** With more characters of answers, the server reads a snapshot piece by piece. */
+const MANY_CHARACTERS = 1024 * 1024;
 
 /**
  * Makes each command of a SessionClient run once on your state machine, however often it was sent (§8):
@@ -59,10 +41,8 @@ const MARK = MARKS.SessionMachine;
  */
 export class SessionMachine implements AnyStateMachine {
   readonly #machine: AnyStateMachine | CursorStateMachine;
-  readonly #sessions: Sessions<Remembered>;
-  /** A long answer must not push out a key, or that command could run again. */
-  readonly #answered = new AnsweredKeys<Remembered>(() => 0);
-  readonly #limits: Readonly<Record<"keyed" | "numbered", AnswerLimit<Answered>>>;
+  #sessions: Sessions<Answered>;
+  readonly #answered = new KeyedAnswers<Answered>();
   readonly #firstAnswers: FirstAnswers | null;
   readonly snapshotIsCopy: boolean;
   readonly snapshotWrappers: readonly ("SessionMachine" | "BytesMachine")[];
@@ -77,32 +57,28 @@ export class SessionMachine implements AnyStateMachine {
     checkSettings(SETTINGS, options);
     checkMachine(machine, "in the SessionMachine");
     this.#machine = machine;
-    noteWrapped(
-      this,
-      machine,
-      TEXTS,
-      () => this.#sessions.list().length + this.#answered.list().length > 0,
-    );
     const maxSessions = options.maxSessions ?? DEFAULT_MAX_SESSIONS;
-    this.#sessions = new Sessions(maxSessions);
+    this.#sessions = new Sessions(maxSessions, computeAnswerBytes());
     this.sessionLimits = { ...machine.sessionLimits, SessionMachine: maxSessions };
-    this.#limits = {
-      keyed: new AnswerLimit(answersOfKeys(this.#answered), sizeOf),
-      numbered: new AnswerLimit(answersOfSessions(this.#sessions), sizeOf),
-    };
+    const own = SessionMachine.prototype;
+    noteWrapped(this, {
+      inner: machine,
+      form: TEXTS,
+      hasAnswers: () => this.#sessions.size + this.#answered.list().length > 0,
+      // A subclass may change the text, or read the state later.
+      givesCopy: () => this.snapshot === own.snapshot && this.#hasManyAnswers,
+      findRestoreParts: () =>
+        this.restore === own.restore ? (parts) => this.#restoreParts(parts) : undefined,
+    });
     const innermost = findInnermost(machine);
-    const listRemembered = () => [
-      ...answersOfKeys(this.#answered).list(),
-      ...answersOfSessions<Answered>(this.#sessions).list(),
-    ];
     this.#firstAnswers =
-      innermost.isReusable === true ? new FirstAnswers(innermost, listRemembered) : null;
+      innermost.isReusable === true
+        ? new FirstAnswers(innermost, () => this.#listFirstAnswers())
+        : null;
     this.snapshotIsCopy = machine.snapshotIsCopy === true;
     this.snapshotWrappers = ["SessionMachine", ...(machine.snapshotWrappers ?? [])];
     this.timestamps = machine.timestamps === true;
-    if (!machine.restoreParts) return;
-    this.restoreParts = async (parts) =>
-      machine.restoreParts?.(watchRestoredParts(machine, this.#restoreSessionsFrom(parts)));
+    if (machine.restoreParts) this.restoreParts = (parts) => this.#restoreParts(parts);
   }
 
   apply(
@@ -117,26 +93,21 @@ export class SessionMachine implements AnyStateMachine {
       this.#sessions.open(index, command.secret, readLimit(command));
       return answerText({ status: "registered", session: index });
     }
-    // `#find` stores this very object if the command is new. `remember` fills it in later, because
-    // `apply` may be async.
-    const fresh = { answer: "" };
-    const known = this.#find(command, fresh);
-    if (typeof known === "string") return answerText({ status: known });
-    const reply = () => answerText({ status: "done", answer: known.answer });
-    if (known !== fresh) return reply();
+    const found = this.#find(command);
+    if (typeof found === "string") return answerText({ status: found });
+    if (typeof found !== "function") return describeDone(found);
     // The session keeps the answer for a retry, which may come to any server.
     const isAnswerNeeded = true;
     const answer = this.#machine.apply(command.command, index, isAnswerNeeded, context);
-    const remember = (result: string): string => {
-      const answer = apartFrom(command.command, checkedAnswer(result, TEXTS));
+    return mapResult(answer, (result) => {
+      const text = checkedAnswer(result, TEXTS);
+      const kept = keepText(text);
+      const fresh = { answer: kept === text ? apartFrom(command.command, text) : kept };
       // An object of the user's around this one may pass no context.
-      fresh.answer =
-        this.#firstAnswers?.choose(fresh, { index, time: context?.time, answer }) ?? answer;
-      // A client may send any type. All but one count as numbered.
-      this.#limits[command.type === "keyed" ? "keyed" : "numbered"].noteAdded(fresh);
-      return reply();
-    };
-    return mapResult(answer, remember);
+      const first = this.#firstAnswers?.choose({ ...fresh, index, time: context?.time });
+      found(first ?? fresh);
+      return describeDone(first ?? { answer: text });
+    });
   }
 
   query(query: string): string {
@@ -144,72 +115,80 @@ export class SessionMachine implements AnyStateMachine {
   }
 
   snapshot(): Iterable<string> | Promise<Iterable<string>> {
-    const state: SessionState = {
-      sessions: this.#sessions.list(),
-      answered: this.#answered.list(),
-    };
-    const head = `${PREFIX}${JSON.stringify(state)}\n`;
-    return mapSnapshot(readSnapshot(this.#machine, TEXTS), (pieces) => withHead(head, pieces));
+    const [sessions, answered] = [this.#sessions.list(), this.#answered.list()];
+    const mustCopy = this.#hasManyAnswers && !this.snapshotIsCopy;
+    return mapSnapshot(readSnapshot(this.#machine, TEXTS), (pieces) =>
+      writeSessions(sessions, answered, mustCopy ? [...pieces] : pieces),
+    );
   }
 
   restore(snapshot: string): unknown {
-    return this.#machine.restore(watchRestored(this.#machine, this.#restoreSessions(snapshot)));
+    const reader = new SessionsReader(this.#sessions.makeEmpty());
+    const own = reader.add(snapshot) ?? reader.end();
+    this.#takeOver(reader);
+    return this.#machine.restore(watchRestored(this.#machine, own));
   }
 
-  /** Restores the sessions from the start of a snapshot, and returns the rest. */
-  #restoreSessions(snapshot: string): string {
-    const isMarked = snapshot.startsWith(MARK);
-    // A snapshot from before the state machine had sessions has no mark, and is returned whole.
-    const end = isMarked ? snapshot.indexOf("\n") : -1;
-    const { sessions, answered }: SessionState = isMarked
-      ? JSON.parse(snapshot.slice(PREFIX.length, end))
-      : { sessions: [], answered: [] };
-    this.#sessions.restore(sessions);
-    this.#answered.restore(answered);
-    for (const limit of Object.values(this.#limits)) limit.noteRestored();
-    return snapshot.slice(end + 1);
+  get #hasManyAnswers(): boolean {
+    return this.#sessions.characters + this.#answered.maxCharacters > MANY_CHARACTERS;
+  }
+
+  async #restoreParts(parts: AsyncIterable<string>): Promise<void> {
+    const machine = this.#machine;
+    const own = this.#restoreSessionsFrom(parts);
+    if (machine.restoreParts) await machine.restoreParts(watchRestoredParts(machine, own));
+    else await machine.restore(watchRestored(machine, (await Array.fromAsync(own)).join("")));
   }
 
   /** Restores the sessions from the first parts of a snapshot, and yields the rest. */
   async *#restoreSessionsFrom(parts: AsyncIterable<string>): AsyncGenerator<string> {
-    // The text so far, until the line of the sessions is complete; null after that.
-    let head: string | null = "";
+    let reader: SessionsReader | null = new SessionsReader(this.#sessions.makeEmpty());
     for await (const part of parts) {
-      if (head === null) {
-        yield part;
-        continue;
-      }
-      head += part;
-      // A part may end inside the mark.
-      const mayBeMarked = head.startsWith(MARK) || MARK.startsWith(head);
-      if (mayBeMarked && !part.includes("\n")) continue;
-      yield this.#restoreSessions(head);
-      head = null;
+      const own: string | null = reader === null ? part : reader.add(part);
+      if (own === null) continue;
+      if (reader !== null) this.#takeOver(reader);
+      reader = null;
+      yield own;
     }
-    if (head !== null) yield this.#restoreSessions(head);
+    if (reader === null) return;
+    const own = reader.end();
+    this.#takeOver(reader);
+    yield own;
   }
 
-  /** The stored answer of a command, `fresh` if the command is new, or why it must not run. */
-  #find(command: Exclude<SessionCommand, { type: "register" }>, fresh: Remembered) {
+  #takeOver({ sessions, answered }: SessionsReader): void {
+    this.#sessions = sessions;
+    this.#answered.restore(answered);
+  }
+
+  /** The stored answer of a command, or why it must not run. For a new one, what keeps its answer. */
+  #find(command: Exclude<SessionCommand, { type: "register" }>) {
+    // `apply` may be async, so this stands in for the answer until then.
+    const pending: Answered = { answer: "" };
     if (command.type === "keyed") {
-      return this.#answered.runOnce(command.key, command.command, () => fresh) ?? "otherCommand";
+      const known = this.#answered.runOnce(command.key, command.command, () => pending);
+      if (known !== pending) return known ?? "otherCommand";
+      return (fresh: Answered) => this.#answered.limitAnswers(Object.assign(pending, fresh));
     }
+    // A client may send any type. All but one count as numbered.
     const { session: number, secret, sequence, lowestUnanswered = sequence } = command;
-    const session: Session<Remembered> | null = this.#sessions.use(number, secret);
-    return session?.runOnce(sequence, lowestUnanswered, () => fresh) ?? "noSession";
+    const session = this.#sessions.use(number, secret);
+    if (session === null) return "noSession";
+    const known = session.runOnce(sequence, lowestUnanswered, () => pending);
+    if (known !== pending) return known;
+    return (fresh: Answered) => {
+      session.set(sequence, fresh);
+      this.#sessions.limitAnswers();
+    };
   }
-}
 
-function answersOfKeys(keys: AnsweredKeys<Remembered>): Answers<Answered> {
-  return {
-    list: () => keys.list().map(([, , answer]) => answer),
-    forget: (dropped) =>
-      keys.restore(
-        keys
-          .list()
-          .map(([key, digest, answer]) => [key, digest, dropped.has(answer) ? FORGOTTEN : answer]),
-      ),
-  };
+  #listFirstAnswers(): readonly FirstAnswer[] {
+    const numbered = this.#sessions.list().flatMap(([, , , ...all]) => all.map(([, kept]) => kept));
+    const keyed = this.#answered.list().map(([, , kept]) => kept);
+    return [...keyed, ...numbered].filter(
+      (kept): kept is FirstAnswer => kept !== FORGOTTEN && kept.index !== undefined,
+    );
+  }
 }
 
 /**
@@ -221,16 +200,10 @@ function apartFrom(command: string, answer: string): string {
   return mayKeepMore ? JSON.parse(JSON.stringify(answer)) : answer;
 }
 
-function sizeOf({ answer }: Answered): number {
-  // A stored snapshot may have an answer of another type.
-  return answer?.length ?? 0;
+function describeDone({ answer }: Answered): string {
+  return answerText({ status: "done", answer: recallText(answer) });
 }
 
 function answerText(answer: SessionAnswer): string {
   return JSON.stringify(answer);
-}
-
-function* withHead(head: string, pieces: Iterable<string>): Generator<string> {
-  yield head;
-  yield* pieces;
 }

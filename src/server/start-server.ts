@@ -1,15 +1,22 @@
 import { dirname, isAbsolute, relative, resolve, sep } from "node:path";
-import type { Message, Server, ServerId, ServerOptions } from "../core/index.ts";
+import {
+  type Entry,
+  isOfMembers,
+  type Message,
+  type Server,
+  type ServerId,
+  type ServerOptions,
+} from "../core/index.ts";
 import { sameServers } from "../trace/same-servers.ts";
 import { textOf } from "./codec/index.ts";
 import { ClientEndpoints } from "./endpoints/client-endpoints.ts";
+import { MachineGuard } from "./guard/machine-guard.ts";
 import { calls } from "./host/core-calls.ts";
 import { Host } from "./host/host.ts";
 import type { HostOptions } from "./host/host-options.ts";
 import { restoreTo } from "./host/machine-calls.ts";
 import { PackedEntries } from "./host/packed-entries.ts";
 import { assertStoreFitsHeap } from "./host/store-limit.ts";
-import { assertNotRunning } from "./machine/used-machines.ts";
 import { verifyLog } from "./meaning/stored-log.ts";
 import { findDemandedLimits } from "./meaning/unrecorded-limits.ts";
 import { replaceAdvice } from "./members/advice.ts";
@@ -169,17 +176,24 @@ async function startFromFolder(
     if (cut !== null) log("warn", "cut the torn end of the log", { what: cut });
     const { snapshot } = opened.state;
     const snapshots = opened.snapshots ?? new WholeSnapshots(storage, snapshot);
+    const history = await openHistory(options.files, folder, storage);
+    const { snapshotBytes } = limitsOf(options, false);
+    const guard = new MachineGuard({ ...options, file: history, snapshotBytes });
     if (snapshot !== null) {
       const text = snapshots.textOf(baseOf(snapshot)) ?? textOf(snapshot.data);
-      assertNotRunning(options.machine);
-      await restoreTo(options.machine, text, snapshot.lastIncludedIndex);
+      const index = snapshot.lastIncludedIndex;
+      await guard.startFromSnapshot({
+        index,
+        restore: () => restoreTo(options.machine, text, index),
+      });
     }
     const stored = { entries: opened.state.entries, base: snapshot?.lastIncludedIndex ?? 0 };
     const keptLimits = await readKeptLimits(options.files, folder);
     const knownLimits = await verifyLog(options.machine, { ...stored, keptLimits });
+    if (snapshot === null)
+      await guard.startFromFirstEntry({ hasCommands: stored.entries.some(isCommand) });
     const core = createCore(options, servers, opened, traceLog);
     const traceable = trace && { servers: traced.servers, hasChanges: trace.hasChanges };
-    const history = await openHistory(options.files, folder, storage);
     // `server.json` learns only now that the folder has a flush mark.
     await history.repair();
     await history.keepLimits(knownLimits);
@@ -196,6 +210,7 @@ async function startFromFolder(
       {
         storage,
         snapshots,
+        guard,
         trace: traceLog,
         traceable,
         diskWaits,
@@ -257,6 +272,10 @@ async function startFromFolder(
   }
 }
 
+function isCommand({ command }: Entry): boolean {
+  return command !== null && !isOfMembers(command);
+}
+
 function createHost(
   options: AnyServerOptions,
   core: Server,
@@ -264,6 +283,7 @@ function createHost(
     HostOptions,
     | "storage"
     | "snapshots"
+    | "guard"
     | "trace"
     | "traceable"
     | "history"

@@ -1,4 +1,5 @@
 import type { Command, Index } from "../core/index.ts";
+import { computeAnswerBytes } from "./heap-shares.ts";
 import { checkSettings, POSITIVE_INTEGER, type SettingsOf } from "./settings/settings.ts";
 import { DEFAULT_MAX_SESSIONS, KeyValueStore, type StoreOptions } from "./state-machine/index.ts";
 
@@ -38,10 +39,10 @@ export interface SessionLimits {
  * - `query`: for a read.
  * - `snapshot`: when the log has grown by `limits.snapshotBytes`, and for `takeSnapshot`, a backup,
  *   the repair of a file, or a server that joins a log of a release before 0.8.0.
- * - `snapshot`, to notice a stub or a used object: before the log's first command, and after 1, 2, 4
- *   and so on commands until the result differs. A used object also gets this call at the start. It
- *   may throw there, or return nothing. A result of a wrong type stops the server. `isReusable`
- *   and `mayBeEmpty` together turn these calls off.
+ * - `snapshot`, to notice a stub or a used state: before the log's first command, before and after a
+ *   `restore`, and after commands until the result has differed once. It may throw there, or return
+ *   nothing. Before the first command, a result of a wrong type stops the start. `isReusable` and
+ *   `mayBeEmpty` together turn these calls off.
  * - `query` and `snapshot`, to find a hidden wrapper: see `snapshotWrappers`.
  */
 export interface ReplicatedStateMachine {
@@ -88,13 +89,13 @@ export interface ReplicatedStateMachine {
    */
   readonly sessionLimits?: SessionLimits;
   /**
-   * True lets a further server replay the log into this object, whatever its snapshot shows. Set it
-   * only if `apply` skips the indexes that it has had, or if you clear the state.
+   * True lets a server replay the log into this object, whatever its snapshot shows. Set it only if
+   * `apply` skips the indexes that it has had, or if each start has a cleared state.
    */
   readonly isReusable?: boolean;
   /**
-   * True if the state can be empty or unchanged after commands, as that of a queue can. Without it,
-   * the server takes such a snapshot for a stub: it replaces no log, and gives no backup.
+   * True says that `snapshot` is no stub. Without it, a state that no command has ever changed
+   * replaces no log, and gives no backup.
    */
   readonly mayBeEmpty?: boolean;
   /** Replaces the state by that of a snapshot. */
@@ -161,8 +162,8 @@ export interface CursorStateMachine extends Omit<AsyncStateMachine, "snapshot"> 
    * then waits only for the first piece. It calls `apply` and `query` while it reads the rest.
    * At most one cursor is open: `snapshot` and `restore` wait for its end, also for a backup.
    *
-   * The server ends the cursor early, by its method `return`, if it stops or the caller of the backup
-   * has given up. Inside a wrapper this field counts too, unless an object of your own awaits the wrapper's `snapshot`.
+   * The server ends the cursor early, by its method `return`, if it stops, if it has seen enough for a
+   * check, or if the caller of the backup has given up. Inside a wrapper this field counts too, unless an object of your own awaits the wrapper's `snapshot`.
    */
   readonly cursorIsStable?: boolean;
 }
@@ -209,7 +210,7 @@ export class KeyValueMachine implements ReplicatedStateMachine {
   /** Throws a SettingError for invalid options. */
   constructor(options: KeyValueOptions = {}) {
     checkSettings(SETTINGS, options);
-    this.#store = new KeyValueStore(options);
+    this.#store = new KeyValueStore(options, computeAnswerBytes());
     this.room = { store: this.#store, maxBytes: options.maxStoreBytes };
     this.sessionLimits = { KeyValueMachine: options.maxSessions ?? DEFAULT_MAX_SESSIONS };
   }

@@ -8,6 +8,7 @@ import type { Outcome } from "../../src/server/running-server.ts";
 import type { NodeServerOptions } from "../../src/server/settings/options.ts";
 import { startServer } from "../../src/server/start-server.ts";
 import type { ReplicatedStateMachine } from "../../src/server/state-machine.ts";
+import type { PeerReport } from "../../src/server/transport/transport.ts";
 import { lockstepAgain } from "../cli/program.ts";
 import { makeTemporaryFolder } from "../temporary.ts";
 
@@ -40,6 +41,8 @@ export class LocalCluster {
   readonly machines = new Map<string, Register>();
   /** Whether a message from one server reaches another. */
   passes: (from: string, to: string) => boolean = () => true;
+  /** What each server says about itself. */
+  report: PeerReport | undefined;
   readonly #receivers = new Map<string, (message: Message) => void>();
   readonly #options: Partial<NodeServerOptions>;
 
@@ -89,6 +92,7 @@ export class LocalCluster {
           peer: (peer) => ({
             isConnected: this.#receivers.has(peer),
             isShutOut: false,
+            ...(this.report && { report: this.report }),
           }),
           close: async () => {
             this.#receivers.delete(id);

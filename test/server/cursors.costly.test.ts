@@ -78,12 +78,11 @@ test.each([
   ["an object", () => ({})],
   ["bytes", () => [Buffer.from("state")]],
   ["rows of a cursor", () => Readable.from([{ id: 1 }])],
-])("a snapshot of %s stops the server before its first command", async (_, snapshot) => {
+])("a snapshot of %s stops the start", async (_, snapshot) => {
   const machine = Object.assign(new Register(), { snapshot });
-  const server = await cluster.start("s1", {}, machine as Register);
-  const executed = server.waitForLeader().then(() => server.execute("first"));
-  executed.catch(() => {});
-  expect((await server.stopped)?.message).toMatch(/snapshot .* before the first command/);
+  await expect(cluster.start("s1", {}, machine as Register)).rejects.toThrow(
+    /snapshot .* before the first command/,
+  );
   expect(machine.commands).toEqual([]);
 });
 

@@ -8,11 +8,11 @@ import { cluster, hang, useCluster } from "./hung-machine.setup.ts";
 async function stopDuring(method: "apply" | "snapshot", beforeStop = () => {}) {
   useCluster(new LocalCluster(1));
   const machine = new Register();
-  const call = hang(machine, method);
   let noteWaiting = (_: string): void => {};
   const waiting = new Promise<string>((resolve) => (noteWaiting = resolve));
   const log = (_: string, text: string) => text.startsWith("the stop waits") && noteWaiting(text);
   const server = await cluster.start("s1", { log, limits: { snapshotBytes: 1 } }, machine);
+  const call = hang(machine, method);
   await server.waitForLeader();
   // The first snapshot needs no command.
   if (method === "apply") void server.execute("x");

@@ -98,6 +98,7 @@ test("a seal is written and read wherever the text is cut", async () => {
   }
   await restoreInParts(
     { ...decorated(machine), snapshot: () => [...own], restoreParts },
+    restoreParts,
     characters(),
     7,
   );

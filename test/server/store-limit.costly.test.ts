@@ -66,6 +66,16 @@ test("a full store answers a repeated write, and a compareAndSet that sets nothi
   expect(await settlePut("e")).toMatch(FULL);
 });
 
+test("a leader keeps to the room of a follower with a smaller heap", async () => {
+  cluster = new LocalCluster(3, { traceFile: null });
+  const diskCosts = { recent: null, lasting: null };
+  cluster.report = { diskCosts, hasSessions: null, unrecordedLimits: {}, storeBytes: LIMIT };
+  for (const id of cluster.names) await start(id, 100 * LIMIT);
+  for (const key of "abcd") expect(await settlePut(key)).toBe("executed");
+  expect(await settlePut("e")).toMatch(/the limit is 10000, by the heap of s\d/);
+  expect(await settle({ type: "delete", key: "a" })).toBe("executed");
+});
+
 test("a limit that the heap cannot hold stops the start", async () => {
   cluster = new LocalCluster(1, { traceFile: null });
   await expect(start("s1", 2 ** 50)).rejects.toThrow("--max-old-space-size");

@@ -31,6 +31,7 @@ export interface AnyBackup {
   readonly texts: Iterable<string> | AsyncIterable<string>;
   readonly clusterId?: string;
   readonly copyOf?: string;
+  readonly hasRealSnapshots?: true;
 }
 
 /** A backup as a new folder needs it. */
@@ -44,6 +45,8 @@ interface Restorable {
   digest(): string;
   /** The server whose copy it is; null for a backup from a leader. */
   readonly copyOf: string | null;
+  /** Whether the state machine had shown that its `snapshot` is no stub. */
+  readonly hasRealSnapshots: boolean;
 }
 
 /** Whether a value has the fields of a backup. */
@@ -98,9 +101,19 @@ async function* checkedTexts({ texts }: AnyBackup): AsyncGenerator<string> {
   }
 }
 
-function headOf({ clusterId, index, term, copyOf }: AnyBackup, version: number, hash: Hash) {
+function headOf(backup: AnyBackup, version: number, hash: Hash) {
+  const { clusterId, index, term, copyOf, hasRealSnapshots } = backup;
   const sha256 = hash.digest("hex");
-  const head = { format: FORMAT, version, clusterId, index, term, copyOf, sha256 };
+  const head = {
+    format: FORMAT,
+    version,
+    clusterId,
+    index,
+    term,
+    copyOf,
+    hasRealSnapshots,
+    sha256,
+  };
   return Buffer.from(`${JSON.stringify({ ...head, headSha256: hashHead(head) })}\n`);
 }
 
@@ -129,6 +142,7 @@ export function restorableOf(backup: AnyBackup): Restorable {
     pieces: pieces(),
     digest: () => digestOf(hash.digest("hex"), snapshot),
     copyOf,
+    hasRealSnapshots: backup.hasRealSnapshots === true,
   };
 }
 
@@ -178,6 +192,7 @@ async function verifyBackup(path: string): Promise<Restorable> {
     snapshot,
     digest: () => digestOf(digest, snapshot),
     copyOf: typeof copyOf === "string" ? copyOf : null,
+    hasRealSnapshots: head.hasRealSnapshots === true,
     pieces: textOfBytes(verifiedState(path, start, digest)),
   };
 }

@@ -55,13 +55,18 @@ export async function restoreBackup(options: RestoreOptions): Promise<Restored> 
   checkSettings(SETTINGS, options);
   const { backup, id, clusterId, folder } = options;
   const { segmentBytes = DEFAULT_SEGMENT_BYTES, files = nodeFiles } = options;
-  const { snapshot, pieces, digest, copyOf } =
+  const { snapshot, pieces, digest, copyOf, hasRealSnapshots } =
     typeof backup === "string" ? await readBackup(backup) : restorableOf(backup);
   const servers = Object.keys(options.servers);
   if (!servers.includes(id)) {
     throw new SettingError(`server ${id} is not one of ${servers.join(", ")}.`);
   }
-  const own = { clusterId, id, servers };
+  const own = {
+    clusterId,
+    id,
+    servers,
+    ...(hasRealSnapshots && { machine: { hasRealSnapshots } }),
+  };
   await foundFolder({ files, folder, own, snapshot, pieces, digest, segmentBytes });
   return { index: snapshot.lastIncludedIndex, copyOf };
 }

@@ -58,6 +58,8 @@ export interface ClusterBackup {
   readonly term: number;
   /** Present in a copy of what this one server had applied, which may lack acknowledged writes. */
   readonly copyOf?: string;
+  /** Present if the state machine has shown that its `snapshot` is no stub. A restored cluster keeps that. */
+  readonly hasRealSnapshots?: true;
   /** The state machine's text, in parts that the server gives when they are asked for. */
   readonly texts: AsyncIterable<string>;
 }

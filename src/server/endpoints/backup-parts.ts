@@ -100,9 +100,11 @@ export class BackupParts {
     // Counted while the state is captured too, or any number of captures could pass the limit.
     this.#inProgress.count++;
     const { signal } = this.#gone;
-    const { index, term, texts } = await this.#server.backup({ signal }).finally(() => {
-      this.#inProgress.count--;
-    });
+    const { index, term, hasRealSnapshots, texts } = await this.#server
+      .backup({ signal })
+      .finally(() => {
+        this.#inProgress.count--;
+      });
     if (signal.aborted) {
       dropRest(texts);
       return { status: "refused", reason: "the client has gone" };
@@ -116,7 +118,11 @@ export class BackupParts {
     const reading = texts[Symbol.iterator]();
     this.#pieces = { [Symbol.iterator]: () => reading };
     this.#parts = evenParts(this.#pieces, PART_CHARACTERS);
-    return { status: "executed", index, answer: JSON.stringify({ clusterId, index, term }) };
+    return {
+      status: "executed",
+      index,
+      answer: JSON.stringify({ clusterId, index, term, hasRealSnapshots }),
+    };
   }
 
   #abandon(): void {

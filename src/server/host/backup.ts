@@ -1,9 +1,10 @@
 import type { Index, Server, Term } from "../../core/index.ts";
 import { readOnce } from "../backup/read-once.ts";
 import { type Abort, describeAbort, unlessAborted } from "../client/abort.ts";
+import { SUSPECTED_STUB } from "../guard/kept-log.ts";
+import type { MachineGuard } from "../guard/machine-guard.ts";
 import { dropRest, type SnapshotPieces } from "../machine/read-snapshot.ts";
 import { findCursor, type StableCursor } from "../machine/stable-cursor.ts";
-import { type StubWatch, SUSPECTED_STUB } from "../machine/stub-watch.ts";
 import type { ServedMachine } from "../state-machine.ts";
 import { snapshotOf } from "./machine-calls.ts";
 import type { MachineTurns } from "./machine-turns.ts";
@@ -14,6 +15,8 @@ export interface Backup {
   readonly term: Term;
   /** Present in a copy of what this one server had applied, which may lack acknowledged writes. */
   readonly copyOf?: string;
+  /** Present if the state machine has shown that its `snapshot` is no stub. A restored cluster keeps that. */
+  readonly hasRealSnapshots?: true;
   /** The state, in the parts that the state machine gives. They can be read once. */
   readonly texts: Iterable<string>;
 }
@@ -22,7 +25,7 @@ interface BackupsOptions {
   readonly core: Server;
   readonly machine: ServedMachine;
   readonly turns: MachineTurns;
-  readonly stubs: StubWatch;
+  readonly guard: MachineGuard;
 }
 
 type Position = Pick<Backup, "index" | "term">;
@@ -78,12 +81,13 @@ export class Backups {
   }
 
   #give(request: BackupRequest, position: Position, pieces: string[] | SnapshotPieces): void {
-    const { core, stubs } = this.#options;
+    const { core, guard } = this.#options;
     const texts = Array.isArray(pieces)
       ? pieces
-      : { [Symbol.iterator]: readOnce(() => failAfterStub(pieces, stubs)) };
-    if (texts === pieces && stubs.isSuspected) request.reject(new Error(SUSPECTED_STUB));
-    else request.resolve({ ...position, texts, copyOf: core.id });
+      : { [Symbol.iterator]: readOnce(() => failAfterStub(pieces, guard)) };
+    const shown = guard.hasShownSnapshots ? ({ hasRealSnapshots: true } as const) : {};
+    if (texts === pieces && guard.suspectsStub()) request.reject(new Error(SUSPECTED_STUB));
+    else request.resolve({ ...position, ...shown, texts, copyOf: core.id });
   }
 
   abandon(reason: string): void {
@@ -96,11 +100,11 @@ export class Backups {
  * A copy shows only at its end that it may be a stub. This is no generator, because that would not
  * pass `return` on before its first piece.
  */
-function failAfterStub(pieces: SnapshotPieces, stubs: StubWatch): Iterator<string> {
+function failAfterStub(pieces: SnapshotPieces, guard: MachineGuard): Iterator<string> {
   return {
     next() {
       const next = pieces.next();
-      if (next.done === true && stubs.isSuspected) throw new Error(SUSPECTED_STUB);
+      if (next.done === true && guard.suspectsStub()) throw new Error(SUSPECTED_STUB);
       return next;
     },
     return: () => pieces.return(),

@@ -6,10 +6,12 @@ import {
   type ServerId,
 } from "../../core/index.ts";
 import type { Abort } from "../client/abort.ts";
+import { KeptLog, SUSPECTED_STUB } from "../guard/kept-log.ts";
+import type { MachineGuard } from "../guard/machine-guard.ts";
 import { dropRest } from "../machine/read-snapshot.ts";
-import { LOG_IS_FULL, StubWatch, SUSPECTED_STUB } from "../machine/stub-watch.ts";
 import type { Log } from "../monitoring/log.ts";
 import { Pace } from "../pace.ts";
+import { LIMITS_WHEN_TRACED } from "../settings/options.ts";
 import type { ServedMachine } from "../state-machine.ts";
 import { isFull } from "../storage/files.ts";
 import {
@@ -33,6 +35,7 @@ export interface CompactionOptions {
   readonly snapshots: Snapshots;
   readonly heard: Pick<HeardPeers, "hears">;
   readonly machine: ServedMachine;
+  readonly guard: Pick<MachineGuard, "suspectsStub">;
   readonly turns: MachineTurns;
   readonly log: Log;
   readonly trace: Pick<TraceLog, "bytesOf" | "sync"> | null;
@@ -100,7 +103,7 @@ export class Compaction {
   /** `#size`, as it was when the log got its present snapshot. */
   #lastSize = 0;
   readonly #bound: SnapshotBound;
-  readonly stubs: StubWatch;
+  readonly keptLog: KeptLog;
   /** Only one snapshot is under way at a time. `compact` ends the phase `saved`. */
   #phase: "idle" | "saving" | "saved" = "idle";
   /** The last index of a saved snapshot that has not replaced its entries yet; 0 for none. */
@@ -117,8 +120,8 @@ export class Compaction {
   #isUrgent = false;
   /** Why the last snapshot could not be saved; null if none has failed since `hurry`. */
   #failure: string | null = null;
-  /** The index of the last snapshot, if that was a suspected stub and the log is full. */
-  #fullAt: Index | null = null;
+  /** The index of the last snapshot, if that was a suspected stub. */
+  #suspectedAt: Index | null = null;
   #isClosed = false;
 
   constructor(options: CompactionOptions) {
@@ -126,18 +129,14 @@ export class Compaction {
     this.requests = new SnapshotRequests(options.core.snapshotIndex);
     this.#lastSize = this.#size;
     this.#bound = new SnapshotBound(options);
-    this.stubs = new StubWatch(options.machine);
+    const tracedBytes = options.trace === null ? null : LIMITS_WHEN_TRACED.snapshotBytes;
+    this.keptLog = new KeptLog({ ...options, tracedBytes });
     options.snapshots.onDamage?.((base, damage) => this.#noteDamage(base, damage));
   }
 
   /** The size of the executed entries in the log. */
   get bytes(): number {
     return this.#bytesBefore + this.#bytesSince;
-  }
-
-  /** Why the log takes no more commands; null if it does. */
-  get whyFull(): string | null {
-    return this.#fullAt === null ? null : LOG_IS_FULL;
   }
 
   /** Whether the log has grown by `maxBound` again, before its last snapshot has replaced anything. */
@@ -169,7 +168,7 @@ export class Compaction {
     const { core, machine, turns } = this.#options;
     if (!turns.isFree || !this.#isUseful(executed)) return;
     if (performance.now() < this.#notBefore) return;
-    if (executed === this.#fullAt && !this.#isWanted) return;
+    if (executed === this.#suspectedAt && !this.#isWanted) return;
     // The term and the configuration are read now. The log may change before the callback runs.
     const { log } = core;
     const lastIncludedTerm = log.termAt(executed);
@@ -296,7 +295,7 @@ export class Compaction {
 
   /** The leader's snapshot has replaced the log, so this server's own snapshot is obsolete. */
   replaced(): void {
-    this.#fullAt = null;
+    this.keptLog.end();
     this.#bytesSince = 0;
     this.#bytesBefore = 0;
     this.#lastSize = this.#size;
@@ -353,7 +352,7 @@ export class Compaction {
       return;
     }
     if (this.#isClosed) return;
-    this.#fullAt = null;
+    this.keptLog.end();
     this.#phase = "saved";
     this.#saved = index;
     this.#options.onProgress();
@@ -370,22 +369,19 @@ export class Compaction {
       if (this.#isClosed || !this.#isUseful(index)) throw new Abandoned();
       yield piece;
     }
-    if (this.stubs.isSuspected) throw new SuspectedStub(SUSPECTED_STUB);
+    if (this.#options.guard.suspectsStub()) throw new SuspectedStub(SUSPECTED_STUB);
   }
 
-  /** The log has the only copy of the commands. At its limit, it must stop growing instead. */
+  /** The log has the only copy of the commands. The next try comes when it has grown further. */
   #keepLog(index: Index): void {
-    const { snapshotBytes, log } = this.#options;
-    const isAtLimit = this.#bytesBefore >= snapshotBytes;
+    const isAtLimit = this.#bytesBefore >= this.#options.snapshotBytes;
     if (this.#bytesBefore >= this.bound) this.#bound.grow();
     this.#countAgain();
     this.#phase = "idle";
+    this.#suspectedAt = index;
     if (isAtLimit || this.needsRepair)
       this.#notBefore = performance.now() + STUB_RETRY_MILLISECONDS;
-    if (!isAtLimit) return;
-
-    if (this.#fullAt === null) log("error", "the log is full", { reason: LOG_IS_FULL });
-    this.#fullAt = index;
+    if (isAtLimit) this.keptLog.noteKept();
   }
 
   /** The entries of a snapshot that was not saved count towards the next one. */

@@ -8,7 +8,7 @@ import {
   type Snapshot,
 } from "../../core/index.ts";
 import { textOf } from "../codec/index.ts";
-import { FirstUse } from "../machine/first-use.ts";
+import type { MachineGuard } from "../guard/machine-guard.ts";
 import type { MeaningCheck } from "../meaning/meaning-check.ts";
 import type { OwnWrappers } from "../meaning/own-wrappers.ts";
 import { findOpened } from "../meaning/session-limit.ts";
@@ -30,8 +30,7 @@ export interface ExecutionOptions {
   readonly turns: MachineTurns;
   readonly wrappers: OwnWrappers;
   readonly meaning: MeaningCheck;
-  readonly snapshotBytes: number;
-  isRunning(): boolean;
+  readonly guard: MachineGuard;
   readonly log: Log;
   /** Has the clients that wait for the answers. */
   readonly proposals: Proposals;
@@ -50,15 +49,12 @@ export class Execution {
   #installed: Snapshot | null = null;
   /** Whether an async `apply` has returned, and nothing was executed since. */
   #hasAwaited = false;
-  readonly #firstUse: FirstUse;
   #hasWarnedOfLimit = false;
 
   constructor(options: ExecutionOptions) {
     this.#options = options;
     this.#executed = options.core.snapshotIndex;
     this.#recovered = options.core.log.lastIndex;
-    this.#firstUse = new FirstUse(options);
-    if (this.#executed > 0) this.#firstUse.noteRestored();
   }
 
   /** The last index that the state machine has. */
@@ -112,7 +108,7 @@ export class Execution {
 
   /** Restores the state machine from the installed snapshot, if it is idle. */
   #restore(): void {
-    const { core, machine, snapshots, turns, proposals, compaction } = this.#options;
+    const { core, machine, snapshots, turns, proposals, compaction, guard } = this.#options;
     const snapshot = this.#installed;
     if (snapshot === null || !turns.isFree) return;
     const index = snapshot.lastIncludedIndex;
@@ -123,14 +119,14 @@ export class Execution {
       if (core.role !== "Leader" && !turns.isClosed) await pace.spend(bytes);
     };
     const restore = () => restoreTo(machine, text, index, spend);
-    turns.run("restore", index, restore, () => {
+    const install = () => guard.install({ index, restore, mayBeAhead: index <= this.#recovered });
+    turns.run("restore", index, install, () => {
       // While it was restored, the leader may have sent a newer one.
       if (this.#installed === snapshot) this.#installed = null;
       this.#executed = index;
       proposals.abandonUpTo(index, "a snapshot of the leader took its place");
       compaction.replaced();
       this.#options.meaning.noteRestored();
-      this.#firstUse.noteRestored();
     });
   }
 
@@ -138,7 +134,7 @@ export class Execution {
    * Executes the next entry. An empty entry or a configuration does not reach the state machine.
    */
   #executeNext(budget: TurnBudget): void {
-    const { core, machine, turns, proposals, wrappers, meaning } = this.#options;
+    const { core, machine, turns, proposals, wrappers, meaning, guard } = this.#options;
     const index = this.#executed + 1;
     const entry = core.log.entryAt(index);
     const { command } = entry;
@@ -147,7 +143,7 @@ export class Execution {
       return;
     }
 
-    this.#firstUse.prepare(index);
+    guard.prepare(index);
     if (turns.isBusy) return;
     const unknown = meaning.verify(command, index);
     if (unknown !== null) {
@@ -157,27 +153,27 @@ export class Execution {
 
     const [sent, time] = timeOf(command);
     const context = { time, isReplayed: index <= this.#recovered };
+    const isAwaited = proposals.isAwaited(index) || guard.awaits(index);
     const begin = performance.now();
-    const result = applyTo(machine, sent, index, proposals.isAwaited(index), context);
+    const result = applyTo(machine, sent, index, isAwaited, context);
     turns.called("apply", index, begin);
     if (typeof result === "string") {
       this.#answer(index, entry, result, budget);
-      this.#learnFrom(sent, index, result);
+      this.#learnFrom(sent, index, result, isAwaited);
     } else {
       turns.waitForApply(index, begin, result, (answer) => {
         this.#hasAwaited = true;
         this.#answer(index, entry, answer, budget);
-        this.#learnFrom(sent, index, answer);
+        this.#learnFrom(sent, index, answer, isAwaited);
       });
     }
   }
 
   /** The opening of a session shows what an object of the user's hides. */
-  #learnFrom(sent: Command, index: Index, answer: string): void {
+  #learnFrom(sent: Command, index: Index, answer: string, isAwaited: boolean): void {
     const owner = findOpened(sent, index, answer);
     if (owner === null) {
-      this.#options.compaction.stubs.noteCommand();
-      this.#firstUse.noteCommand(index);
+      this.#options.guard.noteCommand(index, isAwaited ? answer : null);
       return;
     }
 

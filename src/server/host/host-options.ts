@@ -1,4 +1,5 @@
 import type { Server, ServerId } from "../../core/index.ts";
+import type { MachineGuard } from "../guard/machine-guard.ts";
 import type { StoredHistory } from "../history/keeper.ts";
 import type { AskServer } from "../members/ask-server.ts";
 import type { Traceable } from "../members/gate.ts";
@@ -18,6 +19,7 @@ export interface HostOptions {
   readonly storage: Storage;
   readonly snapshots: Snapshots;
   readonly machine: ServedMachine;
+  readonly guard: MachineGuard;
   readonly trace: TraceLog | null;
   readonly timing: Timing;
   readonly limits: HostLimits;

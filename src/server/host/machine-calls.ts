@@ -5,6 +5,7 @@ import { isError } from "../../support/unknown.ts";
 import { type SnapshotText, stringsOf, wholeText } from "../codec/index.ts";
 import { MissingWrapper, restoreInParts, restoreWhole } from "../machine/checked-restore.ts";
 import { checkedAnswer, TEXTS, WrongResult } from "../machine/checks.ts";
+import { findRestoreParts, givesCopy } from "../machine/layers.ts";
 import { readSnapshot, type Skipping, SnapshotPieces } from "../machine/read-snapshot.ts";
 import { SealInState, withSeal } from "../machine/snapshot-marks.ts";
 import { findCursor, withCursor } from "../machine/stable-cursor.ts";
@@ -18,7 +19,7 @@ import { isThenable, type MaybePromise, mapResult } from "../thenable.ts";
  * A state machine broke the rules of its interface. The message names the method, the problem and
  * the index.
  *
- * It also reports a used state machine object, and wrappers that differ from those of the log. A
+ * It also reports a used state, a `restore` without effect, and wrappers that differ from those of the log. A
  * server cannot notice other wrappers in these cases:
  *
  * - The log has no snapshot, and was begun by a release before 0.8.0. So it may have no record of
@@ -100,11 +101,14 @@ export function snapshotOf(
   const result = withFaults("snapshot", where, () => readSnapshot(machine, TEXTS));
   const cursor = findCursor(result);
   const take = (pieces: Iterable<string>) =>
-    machine.snapshotIsCopy === true || cursor?.isOpen === true
+    givesCopy(machine) || cursor?.isOpen === true
       ? new SnapshotPieces(read(pieces), skipping)
       : [...read(pieces)];
   return withCursor(mapResult(result, take), cursor);
 }
+
+/** A SessionMachine gets a longer snapshot in parts. */
+const LONG_BYTES = 1024 * 1024;
 
 /**
  * Replaces the state machine's state with that of a snapshot.
@@ -131,8 +135,10 @@ export async function restoreTo(
       throw readError;
     }
   }
-  const call = machine.restoreParts
-    ? () => restoreInParts(machine, parts(), index)
+  const restoreParts =
+    machine.restoreParts?.bind(machine) ?? (text.bytes > LONG_BYTES && findRestoreParts(machine));
+  const call = restoreParts
+    ? () => restoreInParts(machine, restoreParts, parts(), index)
     : await wholeText(text).then(
         (whole) => () => restoreWhole(machine, whole, index),
         (error: unknown) => Promise.reject(asLogDamage(error)),

@@ -57,7 +57,7 @@ export type HostParts = ReturnType<typeof createParts>;
 
 /** Creates the parts of a host, and connects them. */
 export function createParts(options: HostOptions, host: HostCalls) {
-  const { core, storage, snapshots, machine, trace, log, limits, timing } = options;
+  const { core, storage, snapshots, machine, guard, trace, log, limits, timing } = options;
   const { electionTimeoutMs } = timing;
   const onFailure = (error: unknown): void => host.fail(error);
   const counters = new HostCounters();
@@ -120,6 +120,7 @@ export function createParts(options: HostOptions, host: HostCalls) {
     snapshots,
     heard,
     machine,
+    guard,
     turns,
     log,
     trace,
@@ -183,7 +184,7 @@ export function createParts(options: HostOptions, host: HostCalls) {
     hasEnded: () => host.hasEnded(),
     isLogFull: () => host.isLogFull(),
     whyNoRoom: (command): string | null =>
-      compaction.whyFull ?? storeLimit?.whyRejected(command) ?? null,
+      storeLimit?.whyRejected(command) ?? compaction.keptLog.whyRejected(compaction.bytes),
     whyBlocked: () => hungMachine.whyBlocked,
     isHandingOver: () => handover.isInProgress,
     onAccepted: () => host.schedule(),
@@ -204,8 +205,7 @@ export function createParts(options: HostOptions, host: HostCalls) {
   });
   const execution = new Execution({
     meaning,
-    snapshotBytes: limits.snapshotBytes,
-    isRunning: () => !host.hasEnded(),
+    guard,
     wrappers,
     log,
     core,
@@ -216,13 +216,12 @@ export function createParts(options: HostOptions, host: HostCalls) {
     compaction,
     backlog,
   });
-  const storeLimit = StoreLimit.of({ core, machine, proposals, execution });
+  const storeLimit = StoreLimit.of({ core, machine, proposals, execution, findPeer });
   const upgrade: UpgradeSnapshot = new UpgradeSnapshot({
     core,
     limits: meaning.limits,
     execution,
-    machine,
-    turns,
+    guard,
     log,
     takeSnapshot() {
       host.schedule();
@@ -232,6 +231,7 @@ export function createParts(options: HostOptions, host: HostCalls) {
   return {
     meaning,
     upgrade,
+    storeLimit,
     sessionSupport,
     diskCost,
     slowDisk: new SlowDisk({ core, diskCost, members, handover, counters, log, step: host.step }),
@@ -264,7 +264,7 @@ export function createParts(options: HostOptions, host: HostCalls) {
       counters,
     }),
     peerTraces: new PeerTraces(trace !== null, log),
-    backups: new Backups({ core, machine, turns, stubs: compaction.stubs }),
+    backups: new Backups({ core, machine, turns, guard }),
     execution,
     replay: new Replay(core, execution),
   };

@@ -1,12 +1,13 @@
-import { getHeapStatistics } from "node:v8";
-import type { Command, Index, Server } from "../../core/index.ts";
+import type { Command, Index, Server, ServerId } from "../../core/index.ts";
 import { STORE_IS_FULL } from "../codec/client.ts";
-import { findInnermost } from "../machine/used-machines.ts";
+import { computeCommandBytes, computeStoreBytes } from "../heap-shares.ts";
+import { findInnermost } from "../machine/layers.ts";
 import { readPayload } from "../meaning/wrapper-record.ts";
 import { SettingError } from "../settings/settings.ts";
 import { isCostlyJson, TOO_MANY_PARTS } from "../state-machine/costly-json.ts";
 import { CHARACTER_BYTES, PAIR_BYTES } from "../state-machine/values.ts";
 import { KeyValueMachine, type ServedMachine, type StoreRoom } from "../state-machine.ts";
+import type { PeerState } from "../transport/transport.ts";
 import type { Execution } from "./execution.ts";
 import { type Proposals, TOO_MANY_COMMANDS } from "./proposals.ts";
 
@@ -15,17 +16,8 @@ interface StoreLimitOptions {
   readonly machine: ServedMachine;
   readonly proposals: Proposals;
   readonly execution: Pick<Execution, "executed" | "isRestoring">;
+  findPeer(id: ServerId): PeerState | null;
 }
-
-/** For V8's young generation, which counts in the heap's limit, and for the server's own code. */
-const RESERVED_BYTES = 112 * 1024 * 1024;
-const LEAST_BYTES = 4 * 1024 * 1024;
-
-/** A snapshot or a restore may hold a second copy of the store. Commands need room too. */
-const PARTS_OF_HEAP = 4;
-
-/** Long commands stay on the heap, while they wait and in the log. Each place gets this share of the store's. */
-const SHARE_OF_COMMANDS = 1 / 4;
 
 /** Latin-1 takes half of what is counted. So a user with such values may double the default. */
 const MOST_OF_DEFAULT = 2;
@@ -39,9 +31,14 @@ const MAY_FILL = "the writes before this one may fill the store: try again";
 export class StoreLimit {
   readonly #options: StoreLimitOptions;
   readonly #store: StoreRoom["store"];
-  readonly #maxBytes: number;
+  readonly #ownBytes: number;
+  /** The largest store that this server has room for. */
+  readonly capacity: number;
+  /** The limit in force: its own, or the capacity of a member with a smaller heap. */
+  #maxBytes: number;
+  #smallest: ServerId | null = null;
   /** Writes that do not grow take memory too, for as long as they wait. */
-  readonly #maxWaitingBytes = computeDefaultBytes() * SHARE_OF_COMMANDS;
+  readonly #maxWaitingBytes = computeCommandBytes();
   /** The most that the entries of earlier leaders add to the store, until `last` is executed. */
   #inherited = { term: 0, last: 0, bytes: 0 };
 
@@ -54,7 +51,22 @@ export class StoreLimit {
   private constructor(options: StoreLimitOptions, { store, maxBytes }: StoreRoom) {
     this.#options = options;
     this.#store = store;
-    this.#maxBytes = maxBytes ?? computeDefaultBytes();
+    this.#ownBytes = maxBytes ?? computeStoreBytes();
+    this.#maxBytes = this.#ownBytes;
+    this.capacity = Math.max(this.#ownBytes, computeStoreBytes());
+  }
+
+  /** Called once in each heartbeat interval. A follower must store all that its leader takes. */
+  followPeers(): void {
+    const { core, findPeer } = this.#options;
+    this.#maxBytes = this.#ownBytes;
+    this.#smallest = null;
+    for (const peer of core.peers) {
+      const bytes = findPeer(peer)?.report?.storeBytes ?? Infinity;
+      if (bytes >= this.#maxBytes) continue;
+      this.#maxBytes = bytes;
+      this.#smallest = peer;
+    }
   }
 
   /** Why this leader must not append the command; null if it may. */
@@ -74,7 +86,8 @@ export class StoreLimit {
     const growth = this.#store.measureGrowth(command, { isNext: inherited + waiting === 0 });
     if (growth === 0 || isRoomLeft(growth)) return null;
     if (growth <= room || inherited > 0) return MAY_FILL;
-    return `${STORE_IS_FULL}: it takes ${this.#store.bytes} bytes, this write needs ${growth} more, and the limit is ${this.#maxBytes}. Delete keys. Or give Node a larger heap with --max-old-space-size, and raise --max-store-bytes (the option maxStoreBytes) if you have set it`;
+    const whose = this.#smallest === null ? "" : `, by the heap of ${this.#smallest}`;
+    return `${STORE_IS_FULL}: it takes ${this.#store.bytes} bytes, this write needs ${growth} more, and the limit is ${this.#maxBytes}${whose}. Delete keys. Or give Node a larger heap with --max-old-space-size, and raise --max-store-bytes (the option maxStoreBytes) if you have set it`;
   }
 
   /** After a restart, the store looks empty until the log is replayed. */
@@ -103,7 +116,7 @@ export class StoreLimit {
 export function assertStoreFitsHeap(machine: ServedMachine): void {
   const innermost = findInnermost(machine);
   const maxBytes = innermost instanceof KeyValueMachine ? (innermost.room.maxBytes ?? 0) : 0;
-  const most = MOST_OF_DEFAULT * computeDefaultBytes();
+  const most = MOST_OF_DEFAULT * computeStoreBytes();
   if (maxBytes <= most) return;
   throw new SettingError(
     `--max-store-bytes (the option maxStoreBytes) is ${maxBytes}, but this heap has room for ${most}. Lower it, or give Node a larger heap with --max-old-space-size.`,
@@ -113,15 +126,10 @@ export function assertStoreFitsHeap(machine: ServedMachine): void {
 /** The most that the log grows between two snapshots, so that it fits beside a full store. */
 export function computeMaxLogGrowth(machine: ServedMachine): number {
   const isStore = findInnermost(machine) instanceof KeyValueMachine;
-  return isStore ? computeDefaultBytes() * SHARE_OF_COMMANDS : Infinity;
+  return isStore ? computeCommandBytes() : Infinity;
 }
 
 /** The most that so many commands with so many characters add to the store. */
 function estimateGrowth(commands: number, characters: number): number {
   return commands * PAIR_BYTES + characters * CHARACTER_BYTES;
-}
-
-function computeDefaultBytes(): number {
-  const heap = getHeapStatistics().heap_size_limit - RESERVED_BYTES;
-  return Math.max(LEAST_BYTES, Math.floor(heap / PARTS_OF_HEAP));
 }

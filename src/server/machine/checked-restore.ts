@@ -4,9 +4,11 @@
  */
 import type { Index } from "../../core/index.ts";
 import type { ServedMachine } from "../state-machine.ts";
+import { mapResult } from "../thenable.ts";
 import { TEXTS } from "./checks.ts";
-import { inspectSnapshot } from "./read-snapshot.ts";
-import { watchRestored, watchRestoredParts } from "./shown-states.ts";
+import { findInnermost, type Layer, type RestoreParts } from "./layers.ts";
+import { readUnwatched, takeAll } from "./read-snapshot.ts";
+import { watchRestored, watchRestoredParts } from "./sightings.ts";
 import {
   type Beginning,
   isTooShort,
@@ -38,6 +40,7 @@ export function restoreWhole(machine: ServedMachine, text: string, index: Index)
 /** The same for `restoreParts`. */
 export async function restoreInParts(
   machine: ServedMachine,
+  restoreParts: RestoreParts,
   parts: AsyncGenerator<string>,
   index: Index,
 ): Promise<void> {
@@ -49,7 +52,7 @@ export async function restoreInParts(
       first += next.value;
     }
     await restoreChecked(machine, readBeginning(first, index), (own) =>
-      machine.restoreParts?.(watchRestoredParts(machine, joined(own, parts))),
+      restoreParts(watchRestoredParts(machine, joined(own, parts))),
     );
   } finally {
     // Closes the snapshot's file, even if the state machine has read nothing.
@@ -64,8 +67,22 @@ async function* joined(first: string, rest: AsyncIterable<string>): AsyncGenerat
 
 /** A hidden wrapper shows in every snapshot. The mark of bytes may follow the line of the sessions. */
 export async function showsWrapper(machine: ServedMachine, wrapper: Wrapper): Promise<boolean> {
+  const innermost = findInnermost(machine);
+  if (innermost.cursorIsStable === true && !(await beginsWithMark(innermost))) return false;
   const at = await findMark(machine, wrapper);
   return typeof at === "number" && (at === 0 || wrapper === "BytesMachine");
+}
+
+/** Commands wait for this search. So a stable cursor is read on only if it begins like a wrapper's text. */
+async function beginsWithMark(machine: Layer): Promise<boolean> {
+  const marks = Object.values(MARKS);
+  const mayBeMarked = (text: string) =>
+    marks.some((mark) => mark.startsWith(text.slice(0, mark.length)));
+  try {
+    return mayBeMarked([...(await readUnwatched(machine, TEXTS, 0))].join(""));
+  } catch {
+    return false;
+  }
 }
 
 /** Rejects with a MissingWrapper unless the state machine declares or shows each of these. */
@@ -106,13 +123,18 @@ async function findMark(
   // The end of the previous pieces, in which the mark may have begun.
   let carried = "";
   let found: number | null = null;
-  const isWhole = await inspectSnapshot(machine, TEXTS, (piece) => {
+  const take = (piece: string): void => {
     if (found !== null) return;
     const text = carried + piece;
     const at = text.indexOf(mark);
     if (at >= 0) found = length - carried.length + at;
     length += piece.length;
     carried = text.slice(-mark.length);
-  });
-  return found ?? (isWhole && length > 0 ? "absent" : "unknown");
+  };
+  try {
+    await mapResult(readUnwatched(machine, TEXTS), (pieces) => takeAll(machine, pieces, take));
+  } catch {
+    return found ?? "unknown";
+  }
+  return found ?? (length > 0 ? "absent" : "unknown");
 }

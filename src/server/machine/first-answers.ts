@@ -1,10 +1,11 @@
 import type { Index } from "../../core/index.ts";
+import type { KeptText } from "../state-machine/kept-answers.ts";
 
 /** An answer, and the entry that it belongs to. The leader's time tells two clusters apart. */
-interface FirstAnswer {
+export interface FirstAnswer {
+  readonly answer: KeptText;
   readonly index: Index;
   readonly time: number;
-  readonly answer: string;
 }
 
 /** For each reusable object: those of the SessionMachine that has used it last. */
@@ -16,24 +17,22 @@ const latest = new WeakMap<object, FirstAnswers>();
  */
 export class FirstAnswers {
   readonly #machine: object;
-  readonly #listRemembered: () => readonly (object | string)[];
-  readonly #given = new WeakMap<object, FirstAnswer>();
+  readonly #listRemembered: () => readonly FirstAnswer[];
   #inherited: ReadonlyMap<Index, FirstAnswer> | null = null;
   #lastIndex: Index = 0;
 
-  constructor(machine: object, listRemembered: () => readonly (object | string)[]) {
+  constructor(machine: object, listRemembered: () => readonly FirstAnswer[]) {
     this.#machine = machine;
     this.#listRemembered = listRemembered;
   }
 
-  /** The answer to keep in `remembered`: an earlier one to the same entry, or else the present one. */
-  choose(remembered: object, present: FirstAnswer): string {
+  /** The answer to keep: an earlier one to the same entry, or else the present one. */
+  choose(present: FirstAnswer): FirstAnswer {
     this.#inherited ??= this.#inherit();
     const earlier = this.#inherited.get(present.index);
     const first = earlier?.time === present.time && present.time > 0 ? earlier : present;
-    this.#given.set(remembered, first);
     this.#lastIndex = present.index;
-    return first.answer;
+    return first;
   }
 
   #inherit(): ReadonlyMap<Index, FirstAnswer> {
@@ -48,7 +47,6 @@ export class FirstAnswers {
     const ahead = [...(this.#inherited?.values() ?? [])].filter(
       ({ index }) => index > this.#lastIndex,
     );
-    const own = this.#listRemembered().filter((remembered) => typeof remembered !== "string");
-    return [...ahead, ...own.flatMap((remembered) => this.#given.get(remembered) ?? [])];
+    return [...ahead, ...this.#listRemembered()];
   }
 }

@@ -5,9 +5,9 @@
 import { performance } from "node:perf_hooks";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { type MaybePromise, mapResult } from "../thenable.ts";
-import { checkedPieces, type Form, WrongResult } from "./checks.ts";
-import { countCommands, watchPieces } from "./shown-states.ts";
-import { findCursor, StableCursor, withCursor } from "./stable-cursor.ts";
+import { checkedPieces, type Form, TEXTS_OR_BYTES } from "./checks.ts";
+import { watchPieces } from "./sightings.ts";
+import { findCursor, mapSnapshot, StableCursor, withCursor } from "./stable-cursor.ts";
 
 /** A state machine of text or of bytes. */
 export interface HasSnapshot {
@@ -28,12 +28,26 @@ export function readSnapshot<Piece extends string | Uint8Array>(
   machine: HasSnapshot,
   form: Form<Piece>,
 ): MaybePromise<Iterable<Piece>> {
-  const commands = countCommands(machine);
-  const watch = (pieces: unknown) => watchPieces(machine, checkedPieces(pieces, form), commands);
+  return mapSnapshot(readUnwatched(machine, form), (pieces) => watchPieces(machine, pieces));
+}
+
+/**
+ * The same, for a caller that only looks at the pieces.
+ *
+ * @param maxLength a stable cursor is ended once it has given more. No other snapshot may end early.
+ */
+export function readUnwatched<Piece extends string | Uint8Array>(
+  machine: HasSnapshot,
+  form: Form<Piece>,
+  maxLength = Infinity,
+): MaybePromise<Iterable<Piece>> {
+  const check = (pieces: unknown) => checkedPieces(pieces, form);
   const given = machine.snapshot();
   const stable = machine.cursorIsStable === true ? new StableCursor() : undefined;
   const pieces = mapResult(given, (result) =>
-    isOnlyAsyncIterable(result) ? collect(machine, result, stable).then(watch) : watch(result),
+    isOnlyAsyncIterable(result)
+      ? collect(machine, result, stable, maxLength).then(check)
+      : check(result),
   );
   // A wrapper gives the promise of the cursor inside it.
   return withCursor(pieces, findCursor(given) ?? stable);
@@ -55,15 +69,19 @@ export function countCursorPieces(machine: HasSnapshot): number {
 async function collect(
   machine: HasSnapshot,
   cursor: AsyncIterable<unknown>,
-  stable?: StableCursor,
+  stable: StableCursor | undefined,
+  maxLength: number,
 ): Promise<unknown[]> {
   const pieces: unknown[] = [];
+  let length = 0;
   let turnBeganAt = performance.now();
   for await (const piece of cursor) {
     stable?.notePiece();
     cursorPieces.set(machine, countCursorPieces(machine) + 1);
     // A cursor may fill the same buffer again.
     pieces.push(piece instanceof Uint8Array ? Buffer.from(piece) : piece);
+    length += TEXTS_OR_BYTES.has(piece) ? piece.length : 0;
+    if (stable !== undefined && length > maxLength) break;
     // A cursor that never waits for I/O would keep the thread.
     if (performance.now() - turnBeganAt < TURN_MILLISECONDS) continue;
     await nextTurn();
@@ -72,30 +90,15 @@ async function collect(
   return pieces;
 }
 
-/**
- * Gives each piece of a snapshot to `take`. Resolves to false if `snapshot` fails: an object that
- * keeps a snapshot ready may have none before its first command.
- *
- * @param onWrong gets a result of a wrong type, unless that is nothing at all
- */
-export async function inspectSnapshot<Piece extends string | Uint8Array>(
+/** Gives each piece of the object's snapshot to `take`. Only those of a copy are taken in turns. */
+export function takeAll<Piece>(
   machine: HasSnapshot,
-  form: Form<Piece>,
+  pieces: Iterable<Piece>,
   take: (piece: Piece) => void,
-  onWrong: (wrong: WrongResult) => void = () => {},
-): Promise<boolean> {
+): MaybePromise<void> {
+  if (machine.snapshotIsCopy === true) return takeInTurns(pieces[Symbol.iterator](), take);
   // Other code of the program must not run inside a generator that reads the state itself.
-  const read = async (pieces: Iterable<Piece>): Promise<void> => {
-    if (machine.snapshotIsCopy === true) await takeInTurns(pieces[Symbol.iterator](), take);
-    else for (const piece of pieces) take(piece);
-  };
-  try {
-    await mapResult(readSnapshot(machine, form), read);
-    return true;
-  } catch (error) {
-    if (error instanceof WrongResult && !error.isNothing) onWrong(error);
-    return false;
-  }
+  for (const piece of pieces) take(piece);
 }
 
 async function takeInTurns<Piece>(pieces: Iterator<Piece>, take: (piece: Piece) => void) {

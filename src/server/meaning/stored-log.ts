@@ -2,7 +2,6 @@
 import { type Command, type Entry, type Index, isOfMembers } from "../../core/index.ts";
 import { StateMachineFault } from "../host/machine-calls.ts";
 import { timeOf } from "../host/timestamps.ts";
-import { assertUnused } from "../machine/used-machines.ts";
 import { silentLog } from "../monitoring/log.ts";
 import { decodeSessionCommand } from "../session-commands.ts";
 import type { ServedMachine, SessionLimits } from "../state-machine.ts";
@@ -50,7 +49,6 @@ export async function verifyLog(
     }
   }
 
-  if (base === 0 && commands.length > 0) await assertUnused(machine);
   if (base === 0 && own.declares("BytesMachine")) assertDecodable(commands);
   if (commands.some(isUnrecordedOfSession)) await assertHasSessions(own);
   return machine.sessionLimits === undefined ? keptLimits : check.limits.needed;

@@ -1,8 +1,6 @@
 import type { Index, Server, ServerId } from "../../core/index.ts";
-import type { MachineTurns } from "../host/machine-turns.ts";
-import { showsState } from "../machine/used-machines.ts";
+import type { MachineGuard } from "../guard/machine-guard.ts";
 import type { Log } from "../monitoring/log.ts";
-import type { ServedMachine } from "../state-machine.ts";
 import type { UnrecordedLimits } from "./unrecorded-limits.ts";
 
 interface UpgradeSnapshotOptions {
@@ -10,8 +8,7 @@ interface UpgradeSnapshotOptions {
   readonly limits: UnrecordedLimits;
   readonly execution: { readonly executed: Index };
   readonly log: Log;
-  readonly machine: ServedMachine;
-  readonly turns: MachineTurns;
+  readonly guard: Pick<MachineGuard, "suspectsStub">;
   takeSnapshot(): Promise<Index>;
 }
 
@@ -28,8 +25,8 @@ export class UpgradeSnapshot {
   readonly #options: UpgradeSnapshotOptions;
   /** The last such opening that was not yet applied when this server looked in that term. */
   #ahead = { term: -1, index: 0 };
-  /** Whether the state machine gives real snapshots; null until that is known. */
-  #hasSnapshots: boolean | null = null;
+  /** Whether an attempt has failed, because the state machine may have a stub. */
+  #hasStub = false;
   /** When the last attempt ended. It is infinite while one runs. */
   #endedAt = -Infinity;
 
@@ -41,7 +38,7 @@ export class UpgradeSnapshot {
   holdsBack(peer: ServerId): boolean {
     const { core } = this.#options;
     if (core.role !== "Leader" || !core.configuration.learners.includes(peer)) return false;
-    if (this.#hasSnapshots === false) return false;
+    if (this.#hasStub) return false;
     return this.#findLast() > Math.max(core.snapshotIndex, core.matchIndex.get(peer) ?? 0);
   }
 
@@ -51,16 +48,10 @@ export class UpgradeSnapshot {
     if (limits.lastIndex <= core.snapshotIndex || !this.#isDue) return;
     if (execution.executed < Math.min(this.#findLast(), core.log.lastIndex)) return;
 
-    if (this.#hasSnapshots === null) {
-      this.#inspectMachine();
-      return;
-    }
-
     this.#endedAt = Infinity;
     void takeSnapshot()
       .then((index) => log("info", "the log no longer depends on maxSessions", { index }))
-      // The compaction logs why it has failed.
-      .catch(() => {})
+      .catch(() => this.#noteFailure())
       .finally(() => {
         this.#endedAt = performance.now();
       });
@@ -71,20 +62,13 @@ export class UpgradeSnapshot {
     return isNeeded && performance.now() - this.#endedAt >= PAUSE_MILLISECONDS;
   }
 
-  /** A program that never takes snapshots may have a stub. That must not replace its log. */
-  #inspectMachine(): void {
-    const { machine, turns, execution, log } = this.#options;
-    if (turns.isBusy) return;
-    turns.inspect(
-      execution.executed,
-      () => showsState(machine),
-      (shows) => {
-        this.#hasSnapshots = shows;
-        if (shows) return;
-        const remedy = "give each new server the cluster's maxSessions";
-        log("warn", "the snapshot shows no state, so new servers get the whole log", { remedy });
-      },
-    );
+  /** A stub must not replace the log. The compaction logs any other cause. */
+  #noteFailure(): void {
+    const { guard, log } = this.#options;
+    this.#hasStub = guard.suspectsStub();
+    if (!this.#hasStub) return;
+    const remedy = "give each new server the cluster's maxSessions";
+    log("warn", "the snapshot shows no state, so new servers get the whole log", { remedy });
   }
 
   /** One look ahead in a term is enough for a leader, because it records its own openings. */

@@ -35,6 +35,11 @@ export interface NodeServerOptions<Machine = AnyStateMachine> {
   readonly folder: string;
   /** The replicated state machine, in its state before the first command. */
   readonly machine: Machine;
+  /**
+   * The code from a StateMachineFault that asks whether the state is right. It answers that question
+   * for one start, and does nothing at any other.
+   */
+  readonly acceptStateOnce?: string | undefined;
   /** `HOST:PORT` to listen on, if it differs from the address in `servers`. */
   readonly listen?: string;
   /** Required unless all addresses are loopback. */

@@ -126,6 +126,7 @@ export const SERVER_SETTINGS: SettingsOf<AnyServerOptions> = {
   servers: required(ADDRESSES),
   joins: BOOLEAN,
   founding: BOOLEAN,
+  acceptStateOnce: TEXT,
   slowDiskHandover: BOOLEAN,
   folder: required(TEXT),
   machine: MACHINE,

@@ -13,6 +13,9 @@ export const MAX_ANSWERED_KEYS = 10_000;
  */
 export const MAX_ANSWERED_CHARACTERS = 32 * 1024 * 1024;
 
+/** What remains when answers are dropped. The free room makes the next round rare. */
+export const KEPT_CHARACTERS = (MAX_ANSWERED_CHARACTERS / 4) * 3;
+
 /** A key, the digest of its command, and that command's answer. */
 export type AnsweredKey<Answer> = readonly [key: string, digest: string, answer: Answer];
 

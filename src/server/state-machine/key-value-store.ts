@@ -8,11 +8,10 @@ import {
   type SessionCommand,
   type SingleCommand,
 } from "./commands.ts";
-import { type KeptAnswer, keepAnswer, LongValue, recallAnswer } from "./kept-answers.ts";
-import { AnswerLimit, answersOfSessions, type Remembered } from "./remembered-answers.ts";
+import { countCharacters, keepText, LongValue, recallText } from "./kept-answers.ts";
 import { readLimit, Sessions } from "./sessions.ts";
 import type { StoreAnswer } from "./store-answer.ts";
-import { StoreReader, writeStore } from "./store-text.ts";
+import { type KeptAnswer, StoreReader, writeStore } from "./store-text.ts";
 import { measurePair, Values } from "./values.ts";
 
 /**
@@ -74,13 +73,17 @@ export const DEFAULT_MAX_SESSIONS = 1000;
  */
 export class KeyValueStore implements StateMachine<StoreAnswer> {
   readonly #values = new Values();
-  readonly #sessions: Sessions<Remembered<KeptAnswer>>;
-  readonly #answerLimit: AnswerLimit<KeptAnswer>;
-  readonly #answered = new AnsweredKeys<KeptAnswer>(sizeOf);
+  #sessions: Sessions<KeptAnswer>;
+  readonly #answered = new AnsweredKeys<KeptAnswer>(countCharacters);
 
-  constructor(options: StoreOptions = {}) {
-    this.#sessions = new Sessions(options.maxSessions ?? DEFAULT_MAX_SESSIONS);
-    this.#answerLimit = new AnswerLimit(answersOfSessions(this.#sessions), sizeOf);
+  constructor(options?: StoreOptions);
+  /**
+   * @param answerBytes the share of the heap for the answers of sessions
+   * @internal
+   */
+  constructor(options: StoreOptions, answerBytes: number);
+  constructor(options: StoreOptions = {}, answerBytes?: number) {
+    this.#sessions = new Sessions(options.maxSessions ?? DEFAULT_MAX_SESSIONS, answerBytes);
   }
 
   apply(index: Index, command: Command | null): StoreAnswer | null {
@@ -135,8 +138,8 @@ export class KeyValueStore implements StateMachine<StoreAnswer> {
     const values = [...this.#values.list()].sort(([a], [b]) => (a < b ? -1 : 1));
     const answered = this.#answered.list();
     const keyed = answered.length === 0 ? {} : { answered };
-    return JSON.stringify({ values, sessions: this.#sessions.list(), ...keyed }, (_, value) =>
-      value instanceof LongValue ? JSON.parse(value.json) : value,
+    return JSON.stringify({ values, sessions: [...this.#sessions.list()], ...keyed }, (_, value) =>
+      value instanceof LongValue ? recallText(value) : value,
     );
   }
 
@@ -152,15 +155,14 @@ export class KeyValueStore implements StateMachine<StoreAnswer> {
 
   /** Restores a snapshot from parts that may end anywhere. The state changes only at `end`. */
   beginRestore(): { add(part: string): void; end(): void } {
-    const reader = new StoreReader();
+    const reader = new StoreReader(this.#sessions.makeEmpty());
     return {
       add: (part) => reader.add(part),
       end: () => {
-        const { sessions, answered } = reader.end();
+        reader.end();
         this.#values.restore(reader.values);
-        this.#sessions.restore(sessions);
-        this.#answerLimit.noteRestored();
-        this.#answered.restore(answered);
+        this.#sessions = reader.sessions;
+        this.#answered.restore(reader.answered);
       },
     };
   }
@@ -187,7 +189,7 @@ export class KeyValueStore implements StateMachine<StoreAnswer> {
     });
     if (typeof kept === "string") return { status: kept };
     if (fresh === undefined) return recallAnswer(kept);
-    this.#answerLimit.noteAdded(kept);
+    this.#sessions.limitAnswers();
     return fresh;
   }
 
@@ -212,6 +214,15 @@ export class KeyValueStore implements StateMachine<StoreAnswer> {
   }
 }
 
-function sizeOf(answer: KeptAnswer): number {
-  return "value" in answer ? (answer.value?.length ?? 0) : 0;
+/** The answer in the form in which it is remembered. */
+function keepAnswer(answer: StoreAnswer): KeptAnswer {
+  if (!("value" in answer) || answer.value === null) return answer;
+  const value = keepText(answer.value);
+  return value instanceof LongValue ? { status: answer.status, value } : answer;
+}
+
+/** The answer that `keepAnswer` was given. */
+function recallAnswer(kept: KeptAnswer): StoreAnswer {
+  if (!("value" in kept && kept.value instanceof LongValue)) return kept as StoreAnswer;
+  return { status: kept.status, value: recallText(kept.value) };
 }

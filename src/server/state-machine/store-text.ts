@@ -1,43 +1,29 @@
 /** The snapshot format of the key-value store: JSON, with the values and the long answers on separate lines. */
 import type { AnsweredKey } from "./answered-keys.ts";
-import { type KeptAnswer, keepValue, LongValue } from "./kept-answers.ts";
-import type { Remembered } from "./remembered-answers.ts";
-import type { Sessions } from "./sessions.ts";
+import { type Frame, JsonLists } from "./json-lists.ts";
+import { GAP_JSON, type KeptText, keepParsed, keepText, writeAnswers } from "./kept-answers.ts";
+import { keepList, type SessionList } from "./packed-session.ts";
+import type { ListedSession, Sessions } from "./sessions.ts";
+import type { StoreAnswer } from "./store-answer.ts";
 import type { Pair } from "./values.ts";
 
-type ListedSessions = ReturnType<Sessions<Remembered<KeptAnswer>>["list"]>;
+/** An answer as the store remembers it. */
+export type KeptAnswer =
+  StoreAnswer | { readonly status: "done" | "different"; readonly value: KeptText };
 
-/** What a snapshot of the store holds. */
-type StoreState = {
-  /** The answers by idempotency key; absent if no command had one. */
-  readonly answered?: readonly AnsweredKey<KeptAnswer>[];
-} & (
-  | {
-      readonly version: typeof STATE_VERSION;
-      readonly values: readonly Pair[];
-      readonly sessions: ListedSessions;
-    }
-  /** The old format, without secrets in sessions and without a version. */
-  | {
-      readonly version?: undefined;
-      readonly values: readonly Pair[];
-      readonly sessions: readonly WithoutSecret<ListedSessions[number]>[];
-    }
-);
-
-type WithoutSecret<Session> = Session extends readonly [infer Number, unknown, ...infer Rest]
-  ? readonly [Number, ...Rest]
-  : never;
-
+/** The first format has no version, and no secrets in its sessions. */
 const STATE_VERSION = 2;
 
 /** The approximate limit of the keys and values in one line. */
 const LINE_CHARACTERS = 128 * 1024;
 
-/** Writes a StoreState as JSON. Each piece is made only when it is requested. */
+/**
+ * Writes `{"version":2,"values":[…],"sessions":[…],"answered":[…]}`, without the last list if it is
+ * empty. Each piece is made only when it is requested.
+ */
 export function* writeStore(
   pairs: Iterable<Pair>,
-  sessions: ListedSessions,
+  sessions: Iterable<ListedSession<KeptAnswer>>,
   answered: readonly AnsweredKey<KeptAnswer>[],
 ): Generator<string> {
   yield `{"version":${STATE_VERSION},"values":[`;
@@ -55,83 +41,102 @@ export function* writeStore(
     characters = 0;
   }
   if (line.length > 0) yield separator + JSON.stringify(line).slice(1, -1);
-  yield* writeAnswers('\n],"sessions":', sessions);
-  for (const [position, answer] of answered.entries()) {
-    yield* writeAnswers(position === 0 ? ',"answered":[' : ",", answer);
+  yield '\n],"sessions":[';
+  separator = "";
+  for (const session of sessions) {
+    yield* writeAnswers(separator, session, "\n");
+    separator = ",";
   }
-  yield answered.length > 0 ? "]}" : "}";
+  for (const [position, answer] of answered.entries()) {
+    yield* writeAnswers(position === 0 ? '],"answered":[' : ",", answer, "\n");
+  }
+  yield "]}";
 }
 
-/** Writes the JSON of remembered answers after `before`. Each long value gets a line of its own. */
-function* writeAnswers(before: string, answers: unknown): Generator<string> {
-  const long: LongValue[] = [];
-  const json = JSON.stringify(answers, (_, value) =>
-    value instanceof LongValue ? long.push(value) > 0 : value,
-  );
-  // No text has this, because its quotes are escaped.
-  const [first, ...rest] = json.split('"value":true');
-  yield before + first;
-  for (const [position, after] of rest.entries()) {
-    yield `"value":\n${long[position]?.json}\n${after}`;
-  }
-}
+/** `writeStore` begins each line of values with `[` or `,[`, and a long answer with `"`. */
+const OWN_LINE = /^(\[|,\[|,?$|")/;
 
 /** Reads a snapshot in parts that may end anywhere. The whole may be too long for one string. */
 export class StoreReader {
   readonly values = new Map<string, string>();
-  /** The incomplete last line. */
-  #line = "";
-  /** The text without the lines of values. Older texts have one line, and everything is here. */
-  #rest = "";
-  /** The long answers. `#rest` has their positions in their place. */
-  readonly #long: (string | LongValue)[] = [];
+  readonly answered: AnsweredKey<KeptAnswer>[] = [];
+  readonly sessions: Sessions<KeptAnswer>;
+  /** The incomplete last line; null if it has gone to `#rest` as far as it has come. */
+  #line: string | null = "";
+  /** Gets all but the lines of values. Older texts have one line, and everything goes here. */
+  readonly #rest = new JsonLists((name, frame) => this.#beginList(name, frame));
+  /** The long answers whose gaps `#rest` has not given yet. */
+  readonly #long: KeptText[] = [];
+
+  /** @param sessions an empty table, which gets those of the snapshot */
+  constructor(sessions: Sessions<KeptAnswer>) {
+    this.sessions = sessions;
+  }
 
   add(text: string): void {
     let begin = 0;
     for (let end = text.indexOf("\n"); end >= 0; end = text.indexOf("\n", begin)) {
-      this.#readLine(this.#line + text.slice(begin, end));
-      this.#line = "";
+      this.#addToLine(text.slice(begin, end));
+      this.#endLine();
       begin = end + 1;
     }
-    this.#line += text.slice(begin);
+    this.#addToLine(text.slice(begin));
   }
 
   /** Called after the last part. Throws if the text is not a snapshot. */
-  end(): Required<Pick<StoreState, "answered">> & { readonly sessions: ListedSessions } {
-    const state: StoreState = JSON.parse(this.#rest + this.#line, (name, value) => {
-      if (name !== "value" || value === null) return value;
-      return typeof value === "number" ? this.#long[value] : keepValue(value);
-    });
-    const sessions = sessionsOf(state);
-    this.#addValues(state.values);
-    return { sessions, answered: state.answered ?? [] };
+  end(): void {
+    this.#rest.add(this.#line ?? "");
+    const frame = this.#rest.end();
+    assertVersion(frame);
+    if (!Array.isArray(frame.values) || !Array.isArray(frame.sessions))
+      throw new Error("the text is not a snapshot of the store: it lacks values or sessions");
   }
 
-  /** `writeStore` begins each line of values with `[` or `,[`, and a long answer with `"`. */
-  #readLine(line: string): void {
-    if (line.startsWith("[")) this.#addValues(JSON.parse(`[${line}]`));
-    else if (line.startsWith(",[")) this.#addValues(JSON.parse(`[${line.slice(1)}]`));
-    else if (line.startsWith('"')) this.#rest += this.#long.push(keepValue(JSON.parse(line))) - 1;
-    else this.#rest += line;
+  #addToLine(text: string): void {
+    if (this.#line === null) {
+      this.#rest.add(text);
+      return;
+    }
+    const isDecided = this.#line.length > 1;
+    this.#line += text;
+    if (isDecided || OWN_LINE.test(this.#line)) return;
+    this.#rest.add(this.#line);
+    this.#line = null;
   }
 
-  #addValues(pairs: readonly Pair[]): void {
-    for (const [key, value] of pairs) this.values.set(key, value);
+  #endLine(): void {
+    const line = this.#line ?? "";
+    this.#line = "";
+    if (line.startsWith('"')) {
+      this.#long.push(keepText(JSON.parse(line)));
+      this.#rest.add(GAP_JSON);
+    } else if (line.length > 1) {
+      const pairs: readonly Pair[] = JSON.parse(`[${line.startsWith(",") ? line.slice(1) : line}]`);
+      for (const [key, value] of pairs) this.values.set(key, value);
+    } else this.#rest.add(line);
+  }
+
+  #beginList(name: string, frame: Frame): (element: unknown) => void {
+    assertVersion(frame);
+    if (name === "values") return (pair) => this.values.set(...(pair as Pair));
+    if (name === "sessions") return (session) => this.#addSession(session as readonly unknown[]);
+    if (name === "answered") return (key) => this.#addAnswered(key as AnsweredKey<KeptAnswer>);
+    return () => {};
+  }
+
+  #addSession([number, ...rest]: readonly unknown[]): void {
+    const [secret, ...list] = typeof rest[0] === "number" ? [null, ...rest] : rest;
+    const kept = keepList(list as unknown as SessionList<KeptAnswer>, () => this.#long.shift());
+    this.sessions.add([number as number, secret as string | null, ...kept]);
+  }
+
+  #addAnswered([key, digest, answer]: AnsweredKey<KeptAnswer>): void {
+    this.answered.push([key, digest, keepParsed(answer, () => this.#long.shift())]);
   }
 }
 
-function sessionsOf(state: StoreState): ListedSessions {
-  switch (state.version) {
-    case undefined:
-      return state.sessions.map(([number, ...remembered]) => [number, null, ...remembered]);
-    case STATE_VERSION:
-      return state.sessions;
-    default:
-      return unknownVersion(state);
-  }
-}
-
-function unknownVersion({ version }: { readonly version: unknown }): never {
+function assertVersion({ version = STATE_VERSION }: Frame): void {
+  if (version === STATE_VERSION) return;
   throw new Error(
     `the snapshot has version ${version} of the store's state, but this release reads only versions up to ${STATE_VERSION}`,
   );

@@ -1,4 +1,5 @@
 import { foundersOf, serversDigest } from "../codec/index.ts";
+import type { EvidenceFile } from "../guard/evidence.ts";
 import { type History, isHistory, NO_HISTORY } from "../history/history.ts";
 import type { StoredHistory } from "../history/keeper.ts";
 import { isObject, SettingError } from "../settings/settings.ts";
@@ -15,7 +16,7 @@ import {
 import { REPLACE, type Storage } from "./storage.ts";
 
 /** The history in `server.json`, for the process that has the folder's lock. */
-export interface HistoryFile extends StoredHistory {
+export interface HistoryFile extends StoredHistory, EvidenceFile {
   /**
    * Rewrites the file from memory if it is damaged, missing or outdated.
    *
@@ -68,6 +69,8 @@ export async function openHistory(
   }
 
   return {
+    evidence: isObject(fields.machine) ? fields.machine : {},
+    saveEvidence: (machine) => afterLast(() => write({ ...fields, machine })),
     async keepLimits(limits) {
       if (JSON.stringify(limits) === JSON.stringify(fields.keptLimits ?? {})) return;
       await afterLast(() => write({ ...fields, keptLimits: limits }));

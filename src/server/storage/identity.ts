@@ -1,6 +1,7 @@
 import type { ServerId } from "../../core/index.ts";
 import { codeOf } from "../../support/system-error.ts";
 import { sameServers } from "../../trace/same-servers.ts";
+import type { Evidence } from "../guard/evidence.ts";
 import type { History } from "../history/history.ts";
 import { SettingError } from "../settings/settings.ts";
 import type { Files } from "./files.ts";
@@ -26,6 +27,8 @@ export interface Identity {
   readonly restoredFrom?: string;
   /** Absent in a new folder, and in one of an earlier release. */
   readonly history?: History;
+  /** What the state machine has shown. */
+  readonly machine?: Evidence;
   /** The folder has had a flush mark, so one that is missing was lost. */
   readonly hasFlushMark?: true;
   /** What the folder's files are stamped with. */

@@ -21,7 +21,7 @@ export interface Pong {
 /** Why two servers do not work together. It must fit into a line of the other's log. */
 export const TOO_OLD = "its release is too old for a rolling upgrade: upgrade all servers together";
 
-/** The first and the last byte. Peers read them as the support of pre-votes and changes of members. */
+/** Two bytes have this value. Peers read them as the support of pre-votes and changes of members. */
 const SUPPORTED = 1;
 
 const HAS_SESSIONS = [null, false, true];
@@ -41,6 +41,8 @@ export function writePong(writer: ByteWriter, pong: Pong): void {
   for (const owner of OWNERS) writer.integer(unrecordedLimits[owner] ?? NO_LIMIT);
   writeTime(writer, diskCosts.lasting);
   writer.byte(SUPPORTED);
+  writer.boolean(pong.report.hasRealSnapshots === true);
+  writer.integer(pong.report.storeBytes ?? NO_LIMIT);
 }
 
 /** Reads a whole frame. Throws a DecodeError, which is TOO_OLD if the frame ends early. */
@@ -66,7 +68,12 @@ function readFields(reader: ByteReader, from: ServerId): Pong {
   const unrecordedLimits = Object.fromEntries(limits.filter(([, limit]) => limit !== NO_LIMIT));
   const lasting = readTime(reader);
   reader.byte();
-  const report = { diskCosts: { recent, lasting }, hasSessions, unrecordedLimits };
+  // A peer of the last release ends here.
+  const later = reader.remaining > 0 && {
+    hasRealSnapshots: reader.boolean(),
+    storeBytes: reader.integer() || null,
+  };
+  const report = { diskCosts: { recent, lasting }, hasSessions, unrecordedLimits, ...later };
   return { introduction, isAdmitted, whyUnfitToLead, isBacklogFull, wrappers, report };
 }
 

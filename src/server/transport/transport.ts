@@ -96,6 +96,10 @@ export interface PeerReport {
   readonly hasSessions: boolean | null;
   /** Its `maxSessions` for the entries of its log that have no record of it. */
   readonly unrecordedLimits: SessionLimits;
+  /** Whether its state machine has shown that `snapshot` is no stub. */
+  readonly hasRealSnapshots?: boolean;
+  /** The largest key-value store that it has room for; null if it has none, or has not said. */
+  readonly storeBytes?: number | null;
 }
 
 /** The servers to connect to. */

@@ -3,6 +3,7 @@ import type { Replacement } from "../../mutants/defect.ts";
 import { at } from "./defects.ts";
 
 const RECEIVE = "calls.receive(this.#core, message);";
+const GETS_SNAPSHOT = "transport.peer?.(peer)?.getsSnapshot";
 const STORED = "{ currentTerm, votedFor, snapshot, log: entries }";
 const EXECUTABLE = "executableIndex(core, this.#durable)";
 
@@ -116,7 +117,7 @@ export const BROKEN_HOSTS: Readonly<Record<string, readonly [rule: number, ...Re
   ],
   "a callback changes the server": [
     8,
-    at("host/host", "transport.peer?.(peer)", "this.#core.round++ < 0 || transport.peer?.(peer)"),
+    at("host/host", GETS_SNAPSHOT, `this.#core.round++ < 0 || ${GETS_SNAPSHOT}`),
   ],
   "the log is in a container that is not proved": [
     8,

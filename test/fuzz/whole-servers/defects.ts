@@ -120,8 +120,8 @@ const OF_CALLS: Readonly<Record<string, readonly Replacement[]>> = {
   "calls: only the beginning of a large snapshot is inspected": [
     at(
       "machine/read-snapshot",
-      "else for (const piece of pieces) take(piece);",
-      "else { let n = 0; for (const piece of pieces) { take(piece); if ((n += piece.length) > 2 ** 20) break; } }",
+      "for (const piece of pieces) take(piece);",
+      "{ let n = 0; for (const piece of pieces) { take(piece); if ((n += piece.length) > 2 ** 20) break; } }",
     ),
   ],
   "calls: the search for a wrapper ends at its mark": [

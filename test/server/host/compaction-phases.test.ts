@@ -46,6 +46,7 @@ function compacting(more: Partial<CompactionOptions> = {}, state = { bytes: 0 })
     turns,
     snapshotBytes: BOUND,
     trace: null,
+    guard: { suspectsStub: () => false },
     snapshots: { save, textOf: () => textOf("s".repeat(state.bytes)) },
     storage: { compact: remove },
     heard: { hears: () => true },

@@ -39,6 +39,7 @@ function compactionOf(
     snapshotsEarly: true,
     log: silentLog,
     trace: null,
+    guard: { suspectsStub: () => false },
     onFailure,
     storage: { compact: async () => {} },
     heard: { hears: () => heard },

@@ -369,7 +369,8 @@ test("an object that began with a snapshot gets no replay", async () => {
   await prepare(1);
   const server = await lead(used);
   await server.execute("second");
-  expect((await server.stopped)?.message).toContain("began with a snapshot");
+  expect((await server.stopped)?.message).toContain("has had commands already");
+  expect(used.commands).toEqual(["first"]);
 });
 
 test("a used object gets no command of another cluster", async () => {

@@ -1,7 +1,7 @@
 /**
  * What earlier releases have left.
  *
- * `last-release.mjs.gz` is release 0.13.0, as
+ * `last-release.mjs.gz` is release 0.14.0, as
  * `esbuild src/index.ts --bundle --platform=node --format=esm --minify` made it from its commit.
  * Replace it after each release, and add a folder of that release to `stored.json.gz`.
  *
@@ -51,7 +51,10 @@ export function unpackFolder(name: string, folder: string): string {
   return folder;
 }
 
-export type Release = Pick<typeof current, "startServer" | "StoreClient" | "KeyValueMachine">;
+export type Release = Pick<
+  typeof current,
+  "startServer" | "StoreClient" | "KeyValueMachine" | "SessionMachine"
+>;
 
 /** Unpacks the last release into a folder, and returns the URL of its module. */
 export function unpackLastRelease(folder: string): string {

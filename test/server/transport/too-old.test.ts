@@ -8,6 +8,12 @@ import { test } from "../../temporary.ts";
 import { Register, until } from "../cluster.ts";
 import { closeRaw, dialRaw, frame, hello, startWelcoming } from "./raw.ts";
 
+const OF_LAST_RELEASE = {
+  diskCosts: { recent: 2, lasting: null },
+  hasSessions: false,
+  unrecordedLimits: {},
+};
+
 const PONG: Pong = {
   introduction: {
     ...NO_HISTORY,
@@ -22,8 +28,11 @@ const PONG: Pong = {
   whyUnfitToLead: null,
   isBacklogFull: false,
   wrappers: ["BytesMachine"],
-  report: { diskCosts: { recent: 2, lasting: null }, hasSessions: false, unrecordedLimits: {} },
+  report: { ...OF_LAST_RELEASE, hasRealSnapshots: true, storeBytes: 100 },
 };
+
+/** The bytes of the fields that the last release lacks. */
+const OPTIONAL_BYTES = 2;
 
 function encodePong(): Buffer {
   const writer = new ByteWriter();
@@ -35,13 +44,14 @@ function encodePong(): Buffer {
 test("a pong may have further fields, but must lack none", () => {
   const whole = encodePong();
   expect(readPong(Buffer.concat([whole, Buffer.from([7])]), "s2")).toEqual(PONG);
-  for (const length of [1, 2, whole.length - 2])
+  expect(readPong(whole.subarray(0, -OPTIONAL_BYTES), "s2").report).toEqual(OF_LAST_RELEASE);
+  for (const length of [1, 2, whole.length - OPTIONAL_BYTES - 2])
     expect(() => readPong(whole.subarray(0, length), "s2")).toThrow(TOO_OLD);
 });
 
 test("both servers get an error with the step of the upgrade", async ({ folder }) => {
   const old = await startWelcoming((socket) =>
-    socket.write(frame((writer) => writer.bytes(encodePong().subarray(0, -2)))),
+    socket.write(frame((writer) => writer.bytes(encodePong().subarray(0, -OPTIONAL_BYTES - 2)))),
   );
   const errors: string[] = [];
   const server = await startServer({

@@ -1,7 +1,7 @@
 /** A snapshot that shows no state neither loses nor repeats commands. */
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { type NodeServerOptions, SessionMachine } from "../../src/index.ts";
-import { LocalCluster, Register, until } from "./cluster.ts";
+import { type NodeServerOptions, SessionMachine } from "../../../src/index.ts";
+import { LocalCluster, Register, until } from "../cluster.ts";
 
 let cluster: LocalCluster;
 beforeEach(() => {
@@ -46,22 +46,38 @@ test.each([[[]], [["{}"]], [["later"]]])("the stub %j replaces no log", async (p
   expect(second.commands).toHaveLength(20);
 });
 
-test("a stub's full log rejects commands, and keeps all that it has taken", async () => {
-  const server = await restart(makeStub(), SMALL_LOG);
-  let acknowledged = 0;
-  const rejection = await until(async () => {
-    const outcome = await server.execute("x".repeat(30_000));
-    if (outcome.status === "executed") acknowledged++;
-    return outcome.status === "refused" ? outcome.reason : null;
-  });
-  expect(rejection).toMatch(NAMES_THE_OPTION);
-  expect(rejection).toContain("snapshotBytes");
-  expect(await server.query("0")).toMatchObject({ status: "executed" });
+test("a stub's log grows with an error, and keeps all that it has taken", async () => {
+  const log = vi.fn();
+  await restart(makeStub(), { ...SMALL_LOG, log });
+  await writeOneMegabyte();
+  const reason = expect.stringMatching(NAMES_THE_OPTION);
+  await until(() => log.mock.calls.some(([level]) => level === "error") || null);
+  expect(log).toHaveBeenCalledWith("error", "the log grows", { reason });
 
   const corrected = new Register();
   const again = await restart(corrected, SMALL_LOG);
-  expect(corrected.commands).toHaveLength(acknowledged);
+  expect(corrected.commands).toHaveLength(20);
   expect(await again.execute("more")).toMatchObject({ status: "executed" });
+});
+
+test("a large log of idle commands slows the leader, until a command shows the state", async () => {
+  // With a trace, that begins at 7 MiB.
+  const traced = { ...SMALL_LOG, traceFile: cluster.traceOf("s1") };
+  const machine = new Register();
+  machine.apply = (command) => (command === "job" ? String(machine.commands.push(command)) : "");
+  const server = await restart(machine, traced);
+  const idle = () => server.execute("x".repeat(200_000));
+  const rejection = await until(async () => {
+    const outcome = await idle();
+    return outcome.status === "refused" ? outcome.reason : null;
+  });
+  expect(rejection).toMatch(/one command a second.*mayBeEmpty.*snapshotBytes/);
+  expect(await server.query("0")).toMatchObject({ status: "executed" });
+
+  await until(async () => (await server.execute("job")).status === "executed" || null);
+  await server.takeSnapshot();
+  for (let count = 0; count < 5; count++)
+    expect(await idle()).toMatchObject({ status: "executed" });
 });
 
 test("a state machine that may be empty compacts its log, and opens again", async () => {
