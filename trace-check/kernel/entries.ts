@@ -4,7 +4,7 @@
  */
 
 import type { Origin } from "./excuses.ts";
-import { FixedVoters } from "./fixed-voters.ts";
+import { FixedVoters, type GuessChange } from "./fixed-voters.ts";
 import { canonical, isObject, isSame, NONE } from "./json.ts";
 import type { Mapping } from "./mapping.ts";
 import { type Entry, isWholeChange, makeVoters, readEntry, type Voters } from "./read-entry.ts";
@@ -76,9 +76,9 @@ export class Entries {
   /** The digests of state machines that have applied nothing. Two are enough. */
   readonly #firstDigests = new Set<string>();
 
-  constructor(reader: Reader) {
+  constructor(reader: Reader, seemsToChange: GuessChange) {
     this.#reader = reader;
-    this.fixedVoters = new FixedVoters(reader);
+    this.fixedVoters = new FixedVoters(reader, seemsToChange);
   }
 
   /** The command for a new entry. */

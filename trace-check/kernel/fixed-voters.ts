@@ -4,9 +4,11 @@
  */
 
 import type { Excuses, Origin } from "./excuses.ts";
-import { seemsToChangeMembers } from "./member-words.ts";
 import type { Entry } from "./read-entry.ts";
 import type { Reader } from "./reader.ts";
+
+/** Whether an entry with this content seems to change the members. That is a guess of the survey. */
+export type GuessChange = (content: unknown, servers: ReadonlyMap<string, number>) => boolean;
 
 export class FixedVoters {
   /** One configuration shows that the logger marks changes. */
@@ -15,8 +17,10 @@ export class FixedVoters {
   #unmarkedChange: Origin | undefined;
   readonly #excuses: Excuses;
   readonly #servers: Reader["servers"];
+  readonly #seemsToChange: GuessChange;
 
-  constructor({ excuses, servers }: Reader) {
+  constructor({ excuses, servers }: Reader, seemsToChange: GuessChange) {
+    this.#seemsToChange = seemsToChange;
     this.#excuses = excuses;
     this.#servers = servers;
   }
@@ -30,7 +34,7 @@ export class FixedVoters {
   takeEntry({ configuration, commandName, command, others }: Entry): void {
     this.#isMarked ||= configuration !== undefined;
     if (this.#isMarked || this.#unmarkedChange !== undefined) return;
-    if (seemsToChangeMembers([commandName, command, others], this.#servers))
+    if (this.#seemsToChange([commandName, command, others], this.#servers))
       this.#unmarkedChange = this.#excuses.mark();
   }
 

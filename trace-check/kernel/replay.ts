@@ -7,6 +7,7 @@ import type { Matches, Move, Start } from "./certificate.ts";
 import { Clients } from "./clients.ts";
 import { type Context, configurationOf, Entries, votersOf } from "./entries.ts";
 import { EtcdLines } from "./etcd.ts";
+import type { GuessChange } from "./fixed-voters.ts";
 import type { Header } from "./header.ts";
 import { Host } from "./host.ts";
 import { type Fields, flag, list, NONE, natural } from "./json.ts";
@@ -54,11 +55,11 @@ export class Replay {
   #hasComparedState = false;
   readonly #unseen = new Map(Object.entries(SUBJECTS));
 
-  constructor(lines: Lines, first: Start, observer?: Observer) {
+  constructor(lines: Lines, first: Start, seemsToChange: GuessChange, observer?: Observer) {
     const { reader } = lines;
     const header = readFirstVoters(first, lines.header);
     reader.addsServers = false;
-    const entries = new Entries(reader);
+    const entries = new Entries(reader, seemsToChange);
     const start = startOf(first, header, () => entries.newCommand());
     const spec = new Spec(header, start, observer);
     this.#lines = lines;

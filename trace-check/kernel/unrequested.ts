@@ -1,9 +1,9 @@
 /** The entries that no request is known to explain. None of them may hold a rejected command. */
 
 import { type Copy, holds, isCommitted, listForms, type Request } from "./client-requests.ts";
+import { mayNumberBeServer } from "./command-words.ts";
 import { type Context, commandOf } from "./entries.ts";
 import { canonical, isSame } from "./json.ts";
-import { mayNumberBeServer } from "./member-words.ts";
 import type { Value } from "./spec.ts";
 import { need } from "./verdict.ts";
 

@@ -1,6 +1,7 @@
 /** The kernel's entry point. README.md in this folder explains what its verdict means. */
 import { FormatError } from "../../src/trace/error.ts";
 import type { Move, Reading, Start } from "./certificate.ts";
+import type { GuessChange } from "./fixed-voters.ts";
 import type { Section } from "./header.ts";
 import { Lines, type ParsedLine, type Place } from "./lines.ts";
 import type { IsNeeded } from "./recent.ts";
@@ -27,8 +28,10 @@ export class Kernel {
   #replay!: Replay;
   #moves = 0;
   readonly #place: Place;
+  readonly #seemsToChange: GuessChange;
 
-  constructor(sections: readonly Section[], reading: Reading) {
+  constructor(sections: readonly Section[], reading: Reading, seemsToChange: GuessChange) {
+    this.#seemsToChange = seemsToChange;
     this.#place = { file: sections[0]?.file ?? "", line: sections[0]?.headerLine ?? 1 };
     this.#run(() => {
       this.lines = new Lines(sections, reading, this.#place);
@@ -46,7 +49,7 @@ export class Kernel {
   /** Begins the behavior. A wire trace must have all its lines by now. */
   begin(start: Start, observer?: Observer): void {
     this.#run(() => {
-      this.#replay ??= new Replay(this.lines, start, observer);
+      this.#replay ??= new Replay(this.lines, start, this.#seemsToChange, observer);
     });
   }
 

@@ -29,3 +29,24 @@ export const HARMLESS_PARTS: Readonly<Record<string, readonly string[]>> = {
     "network.ts #compare: looser (logged.term as number) < message.term",
   ],
 };
+
+/** The same for the changes that could hide an assumption. */
+// biome-ignore format: one change a line
+export const HARMLESS_FOR_ASSUMPTIONS: Readonly<Record<string, readonly string[]>> = {
+  "It narrows a type. The next comparison is false for such a value.": [
+    "echoes.ts takeOwn: always term !== undefined",
+  ],
+  "In a log that counts from 1, the next condition is true only if nothing was promised. Then no assumption is due.": [
+    "losses.ts #compare: always numbering.positions > 0",
+    "losses.ts #compare: looser numbering.positions > 0",
+  ],
+  "Only a state machine that is behind can need the assumption. Then the loop ends at its position, before 0.": [
+    "machine.ts #waitsForList: never index === 0",
+  ],
+  "A vote claims no entry, so the next condition gives the same result. No other message is a ballot.": [
+    'network.ts #isAskOfRemoved: never type !== "Ask"',
+  ],
+  "The other branch shows the same term, and can only add an assumption.": [
+    'network.ts review: always logged.kind !== "Vote"',
+  ],
+};

@@ -26,7 +26,7 @@ function ask(kernel: Kernel, run: Run, change: number | null, reached?: Set<numb
 }
 
 test("each part of a check has a case that fails without it, or a stated reason", async () => {
-  const changes = listWeakenings();
+  const changes = listWeakenings().filter(({ of }) => of === "check");
   Reflect.set(globalThis, "isWeakened", () => false);
   // The cases come from the copy too, because their mappings are objects of the kernel.
   const kernel = await changedCopy<Kernel & { CASES: typeof CASES }>(

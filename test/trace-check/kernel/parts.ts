@@ -1,8 +1,10 @@
-/** Lists the ways to weaken one part of one check of the kernel. */
+/** Lists the ways to weaken one part of the kernel: of a check, or of the search for an assumption. */
 import { readdirSync } from "node:fs";
-import { basename, join } from "node:path";
+import { basename, join, relative } from "node:path";
 import { ts } from "ts-morph";
 import { ROOT } from "./changed-copy.ts";
+
+const KERNEL = join(ROOT, "trace-check/kernel");
 
 const REJECTS = /^(need|needSame|reject|malformed)$/;
 /** Calls that are made only for what they reject. */
@@ -17,8 +19,31 @@ const PREDICATES: Readonly<Record<string, boolean>> = {
   hasLookedAtLog: false,
 };
 
+/** The calls that record an assumption, or the line that may turn out to need one. */
+const RECORDS = /xcuses\.(add|addAt|mark)$/;
+/** The files that only look for assumptions. A function of theirs that leads to a record counts as one. */
+const OF_ASSUMPTIONS =
+  /^(replies|echoes|offers|fixed-voters|rejections|kept-entries|removals|old-acks)\.ts$/;
+/** Calls that keep the evidence for a later record. */
+const KEEPS_EVIDENCE =
+  /(\.showTerm|kept\.(acknowledge|lack|receive)|^addEntry|offers\.settle|#(withTerm|notRepeated)\.add|ballots\.set|#(removals\.take|change)|#all\.push)$/;
+/** Conditions that are stored on their way to a record. Each has the value that hides an assumption. */
+const STORED: Readonly<Record<string, boolean>> = {
+  hasFallen: false,
+  isLater: false,
+  isBehindKept: false,
+  isImplied: false,
+  isOtherAck: true,
+  "this.#repeatsHigher": true,
+  "this.#isMarked": true,
+  "server.showsLog": true,
+};
+
 /** One small change. */
 export interface Weakening {
+  /** Whether it lets the kernel accept more, or name fewer assumptions. */
+  readonly of: "check" | "assumption";
+  /** Its path below the kernel's folder. */
   readonly file: string;
   /** The file, the function, the change and the code. It does not depend on line numbers. */
   readonly name: string;
@@ -30,11 +55,10 @@ export interface Weakening {
 
 /** A part of a condition is dropped, a bound is looser by one, a call is dropped, or a function returns early. */
 export function listWeakenings(): readonly Weakening[] {
-  const folder = join(ROOT, "trace-check/kernel");
-  const paths = readdirSync(folder)
+  const paths = readdirSync(KERNEL, { recursive: true, encoding: "utf8" })
     .filter((it) => it.endsWith(".ts"))
     .sort()
-    .map((it) => join(folder, it));
+    .map((it) => join(KERNEL, it));
   const program = ts.createProgram(paths, {
     noLib: true,
     noResolve: true,
@@ -43,7 +67,9 @@ export function listWeakenings(): readonly Weakening[] {
     module: ts.ModuleKind.NodeNext,
   });
   const finder = new Finder(program.getTypeChecker());
-  for (const path of paths) finder.visit(program.getSourceFile(path) as ts.SourceFile);
+  const sources = paths.map((path) => program.getSourceFile(path) as ts.SourceFile);
+  for (const source of sources) finder.visit(source);
+  finder.visitRecords(sources.flatMap(listNodes));
   return finder.found;
 }
 
@@ -68,6 +94,7 @@ class Finder {
   readonly #checker: ts.TypeChecker;
   readonly #seen = new Set<ts.Node>();
   readonly #changed = new Set<ts.Node>();
+  #of: Weakening["of"] = "check";
 
   constructor(checker: ts.TypeChecker) {
     this.#checker = checker;
@@ -87,6 +114,49 @@ class Finder {
     const name = (ts.isFunctionLike(node) && node.name?.getText()) || "";
     if (Object.hasOwn(PREDICATES, name)) this.#weaken(node, PREDICATES[name] === true);
     node.forEachChild((it) => this.visit(it));
+  }
+
+  /** Finds what leads to an assumption. Call it after `visit`. */
+  visitRecords(nodes: readonly ts.Node[]): void {
+    this.#of = "assumption";
+    const calls = nodes.filter(ts.isCallExpression);
+    // A condition gets only one change. So those on the direct way to a record choose first.
+    for (const pattern of [RECORDS, KEEPS_EVIDENCE]) {
+      // The loop also takes the calls that it adds.
+      const leading = new Set(calls.filter((it) => pattern.test(nameCallee(it))));
+      for (const call of leading) {
+        this.#add("without", call, (on) => [`(${on} ? undefined : `, ")"]);
+        this.#weakenGuards(call);
+        for (const caller of this.#listCallers(call, calls)) leading.add(caller);
+      }
+    }
+
+    for (const node of nodes) {
+      const [name = "", value] = splitAssignment(node);
+      if (value && Object.hasOwn(STORED, name)) this.#force(value, STORED[name] === true);
+    }
+  }
+
+  /** The calls of the function that has this node, if that only looks for assumptions. */
+  #listCallers(node: ts.Node, calls: readonly ts.CallExpression[]): readonly ts.CallExpression[] {
+    if (!OF_ASSUMPTIONS.test(basename(node.getSourceFile().fileName))) return [];
+    const owner = findOwner(node);
+    return calls.filter((it) => this.#findDefinition(it.expression) === owner);
+  }
+
+  /** Lets the code get to this node less often. */
+  #weakenGuards(node: ts.Node): void {
+    const { parent } = node;
+    if (ts.isFunctionLike(parent)) return;
+    if (ts.isIfStatement(parent) && node === parent.thenStatement)
+      this.#weaken(parent.expression, false);
+    if (ts.isIfStatement(parent) && node === parent.elseStatement)
+      this.#force(parent.expression, true);
+
+    const earlier = ts.isBlock(parent) ? parent.statements.filter(({ pos }) => pos < node.pos) : [];
+    for (const it of earlier.filter(ts.isIfStatement))
+      if (ts.isReturnStatement(findLast(it))) this.#force(it.expression, true);
+    this.#weakenGuards(parent);
   }
 
   #visitBranch(node: ts.IfStatement): void {
@@ -170,16 +240,29 @@ class Finder {
     if (this.#changed.has(node)) return;
     this.#changed.add(node);
 
-    const source = node.getSourceFile();
-    const file = basename(source.fileName);
-    const owner = ts.findAncestor(
-      node,
-      (it) => ts.isFunctionDeclaration(it) || ts.isMethodDeclaration(it),
-    );
-    const place = [file, owner?.name?.getText() ?? []].flat().join(" ");
+    const { fileName } = node.getSourceFile();
+    const place = [basename(fileName), findOwner(node)?.name?.getText() ?? []].flat().join(" ");
     const name = `${place}: ${change} ${quoted.getText().replace(/\s+/g, " ")}`;
-    this.found.push({ file, name, start: node.getStart(), end: node.end, wrap });
+    const file = relative(KERNEL, fileName).replaceAll("\\", "/");
+    this.found.push({ of: this.#of, file, name, start: node.getStart(), end: node.end, wrap });
   }
+}
+
+const findOwner = (node: ts.Node) =>
+  ts.findAncestor(node, (it) => ts.isFunctionDeclaration(it) || ts.isMethodDeclaration(it));
+
+function listNodes(node: ts.Node): readonly ts.Node[] {
+  const all = [node];
+  node.forEachChild((it) => void all.push(...listNodes(it)));
+  return all;
+}
+
+/** The name and the value of a declaration, a property or an assignment. */
+function splitAssignment(node: ts.Node): readonly [name?: string, value?: ts.Node | undefined] {
+  if (ts.isVariableDeclaration(node) || ts.isPropertyAssignment(node))
+    return [node.name.getText(), node.initializer];
+  const isAssignment = ts.isBinaryExpression(node) && node.operatorToken.getText() === "||=";
+  return isAssignment ? [node.left.getText(), node.right] : [];
 }
 
 const nameCallee = (node: ts.Node) => (ts.isCallExpression(node) ? node.expression.getText() : "");
