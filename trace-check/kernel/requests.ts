@@ -176,7 +176,8 @@ export class Requests {
   /** The requests that a reply may answer. Undefined if neither an id nor its line names them. */
   findAnswered(reply: Message, host: Host, received: readonly Message[]) {
     const own = this.#ofSameCall(reply, received);
-    return own === undefined ? this.#namedById(reply, host) : [own];
+    if (own === undefined) return this.#namedById(reply, host);
+    return answersAnother(reply, own) ? undefined : [own];
   }
 
   /** The requests that a reply of a wire trace names. Undefined if it has no id. */
@@ -192,6 +193,15 @@ export class Requests {
     const isRequest = last?.kind === "Entries" || last?.kind === "Commit";
     return this.#format !== "wire" && isRequest && last.from === to ? this.#last : undefined;
   }
+}
+
+/**
+ * A reply that has waited for a write may leave in the call of a stale request. It is then a vote,
+ * or acknowledges another index than that request has.
+ */
+function answersAnother({ kind, term = 0, index }: Message, request: Request): boolean {
+  const isOtherAck = (index ?? request.end) !== request.end;
+  return (kind === "Vote" || isOtherAck) && term > (request.term ?? term);
 }
 
 /** Adds a request to a list, unless that has an earlier one like it. */
