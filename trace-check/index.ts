@@ -7,11 +7,11 @@
  */
 
 export * from "./browser.ts";
-export { findValueType, type MessageKind } from "./kernel/canonical.ts";
-export { decodeMembers } from "./kernel/decode.ts";
-export { Interpreter } from "./kernel/interpreter.ts";
-export { filterMet, requireRule } from "./kernel/mapping.ts";
-export { parseRule, type Rule, readPath, writePath } from "./kernel/notation.ts";
+export { findValueType, type MessageKind } from "./kernel/read/canonical.ts";
+export { decodeMembers } from "./kernel/read/decode.ts";
+export { Interpreter } from "./kernel/read/interpreter.ts";
+export { filterMet, requireRule } from "./kernel/read/mapping.ts";
+export { parseRule, type Rule, readPath, writePath } from "./kernel/read/notation.ts";
 export { Rejection } from "./kernel/verdict.ts";
 export { HandlerChecker, type LineFailure } from "./live/handler-checker.ts";
 export { HarmChecker } from "./live/harm-checker.ts";

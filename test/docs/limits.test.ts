@@ -68,7 +68,7 @@ describe("a figure within a sentence is that of the code", () => {
     [
       "docs/reference/trace-fields.md",
       '`"lockstep-raft-handlers"`',
-      "trace-check/kernel/decode-header.ts",
+      "trace-check/kernel/read/decode-header.ts",
       'HANDLER_FORMAT = "lockstep-raft-handlers";',
     ],
   ])("%s: %s", (page, sentence, file, definition) => {

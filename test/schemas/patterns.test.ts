@@ -1,7 +1,7 @@
 /** A validator gives each pattern to its language's engine. Python lacks `\p`, and Go lacks `(?=`. */
 import { readdirSync, readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { isServerName } from "../../trace-check/kernel/forms.ts";
+import { isServerName } from "../../trace-check/kernel/read/forms.ts";
 import { isValid } from "./edits.ts";
 
 /** JSON Schema's portable subset has no escaped letter or digit, and no group that begins with `?`. */

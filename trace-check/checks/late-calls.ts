@@ -7,7 +7,7 @@
 import { withCommas } from "../../src/support/counted.ts";
 import { TraceFormatError } from "../../src/trace/error.ts";
 import { diagnosisOf } from "../diagnosis/diagnosis.ts";
-import type { OmittedRuns } from "../kernel/omitted.ts";
+import type { OmittedRuns } from "../kernel/missing/omitted.ts";
 import { Rejection } from "../kernel/verdict.ts";
 import type { Execution } from "../read/execution.ts";
 import { fieldsOf } from "../read/files/fields.ts";

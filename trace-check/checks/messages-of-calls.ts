@@ -1,7 +1,7 @@
 /** The rules for messages, on a handler trace. They compare logged values, so they guess nothing. */
 import { TraceFormatError } from "../../src/trace/error.ts";
-import type { DecodedCall } from "../kernel/decode.ts";
-import { toList } from "../kernel/json.ts";
+import type { DecodedCall } from "../kernel/read/decode.ts";
+import { toList } from "../kernel/read/json.ts";
 import type { ParsedLine, Section } from "../read/files/sections.ts";
 import { mapBatches, type Work } from "../read/files/work.ts";
 import { extendHeaders } from "../read/late-start.ts";

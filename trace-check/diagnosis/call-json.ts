@@ -1,5 +1,5 @@
 /** Writes calls back to JSON, in the format's own spelling. */
-import { HANDLER_FORMAT } from "../kernel/decode-header.ts";
+import { HANDLER_FORMAT } from "../kernel/read/decode-header.ts";
 import type { Answered, Asked, Call, LoggedMessage, OtherMessage } from "../read/handlers/call.ts";
 import { entryJson } from "../read/handlers/entries.ts";
 import type { Cluster } from "../search/safe-raft/cluster.ts";

@@ -2,8 +2,8 @@
 
 import type { Context } from "./entries.ts";
 import type { Host } from "./host.ts";
-import { natural } from "./json.ts";
-import type { Line } from "./read-line.ts";
+import { natural } from "./read/json.ts";
+import type { Line } from "./read/read-line.ts";
 import { leaveUnreadIfLower } from "./state.ts";
 import { LASTING, reject } from "./verdict.ts";
 

@@ -3,8 +3,9 @@
  * it is trusted. These types describe what the search should write. The kernel checks each value
  * when it uses it. Servers are numbered from 1, in the order of the header, and 0 is no server.
  */
-import type { Mapping } from "./mapping.ts";
-import type { OmittedRuns } from "./omitted.ts";
+
+import type { OmittedRuns } from "./missing/omitted.ts";
+import type { Mapping } from "./read/mapping.ts";
 
 /** How the trace numbers its log. Each shift is added, so that the first entry has the index 1. */
 export interface Numbering {

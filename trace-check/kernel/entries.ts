@@ -3,12 +3,18 @@
  * defines the real command for that number. Every later line must log the same command.
  */
 
-import type { Origin } from "./excuses.ts";
-import { FixedVoters, type GuessChange } from "./fixed-voters.ts";
-import { canonical, isObject, isSame, NONE } from "./json.ts";
-import type { Mapping } from "./mapping.ts";
-import { type Entry, isWholeChange, makeVoters, readEntry, type Voters } from "./read-entry.ts";
-import type { Reader } from "./reader.ts";
+import type { Origin } from "./assumptions/excuses.ts";
+import { FixedVoters, type GuessChange } from "./assumptions/fixed-voters.ts";
+import { canonical, isObject, isSame, NONE } from "./read/json.ts";
+import type { Mapping } from "./read/mapping.ts";
+import {
+  type Entry,
+  isWholeChange,
+  makeVoters,
+  readEntry,
+  type Voters,
+} from "./read/read-entry.ts";
+import type { Reader } from "./read/reader.ts";
 import { fieldOf, itemsOf, type Spec, termOf, type Value } from "./spec.ts";
 import { LASTING, need, needSame, reject } from "./verdict.ts";
 

@@ -1,9 +1,9 @@
 /** What the kernel remembers about a server between its lines, besides the spec's state. */
 
+import { Offers } from "./assumptions/offers.ts";
 import type { Context } from "./entries.ts";
-import { NONE } from "./json.ts";
 import { StateMachine } from "./machine.ts";
-import { Offers } from "./offers.ts";
+import { NONE } from "./read/json.ts";
 import { Recent } from "./recent.ts";
 import type { Value } from "./spec.ts";
 import type { SpecMessage } from "./spec-message.ts";

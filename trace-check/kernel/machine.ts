@@ -1,9 +1,9 @@
 /** A server's state machine. It applies the committed entries in their order, and each once. */
 
+import type { Excuses, Origin } from "./assumptions/excuses.ts";
 import type { Context, Entries } from "./entries.ts";
-import type { Excuses, Origin } from "./excuses.ts";
-import { isSame } from "./json.ts";
-import type { Mapping } from "./mapping.ts";
+import { isSame } from "./read/json.ts";
+import type { Mapping } from "./read/mapping.ts";
 import type { Spec, Value } from "./spec.ts";
 import { LASTING, reject } from "./verdict.ts";
 

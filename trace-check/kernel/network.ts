@@ -3,15 +3,15 @@
  * received one must be a copy of a sent one. A step may use only what its server has received.
  */
 
-import type { TermOfReply } from "./echoes.ts";
+import type { TermOfReply } from "./assumptions/echoes.ts";
+import { Replies } from "./assumptions/replies.ts";
 import { type Context, configurationOf, votersOf } from "./entries.ts";
-import type { Header } from "./header.ts";
 import type { Host } from "./host.ts";
-import { isSame, NONE, nameOf } from "./json.ts";
-import type { Line } from "./read-line.ts";
-import { claimsNothing, isReply, type Message } from "./read-message.ts";
+import type { Header } from "./read/header.ts";
+import { isSame, NONE, nameOf } from "./read/json.ts";
+import type { Line } from "./read/read-line.ts";
+import { claimsNothing, isReply, type Message } from "./read/read-message.ts";
 import { type IsNeeded, Recent } from "./recent.ts";
-import { Replies } from "./replies.ts";
 import { Requests } from "./requests.ts";
 import { hashMessage, looksSame } from "./same-message.ts";
 import { itemsOf, termOf, tuple, type Value } from "./spec.ts";

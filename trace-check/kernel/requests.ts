@@ -3,10 +3,11 @@
  * it answers. Without this file, a certificate could count the acknowledgement of a short request
  * for a longer one.
  */
-import type { Header } from "./header.ts";
+
 import type { Host } from "./host.ts";
-import { NONE } from "./json.ts";
-import type { Message } from "./read-message.ts";
+import type { Header } from "./read/header.ts";
+import { NONE } from "./read/json.ts";
+import type { Message } from "./read/read-message.ts";
 import { type IsNeeded, Recent } from "./recent.ts";
 import { toKey } from "./same-message.ts";
 import { findEndTerm, type SpecMessage } from "./spec-message.ts";

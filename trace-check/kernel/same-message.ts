@@ -1,6 +1,6 @@
 /** When two logged messages look the same. Their entries and voters are compared with the spec's. */
-import { isSame, nameOf } from "./json.ts";
-import type { Message } from "./read-message.ts";
+import { isSame, nameOf } from "./read/json.ts";
+import type { Message } from "./read/read-message.ts";
 
 export function looksSame(one: Message, other: Message): boolean {
   return (

@@ -2,7 +2,7 @@
 import { build as buildClients } from "../../src/tla/engine/generated/safe-clients.ts";
 import { build as buildSteps } from "../../src/tla/engine/generated/safe-steps.ts";
 import * as R from "../../src/tla/engine/runtime.ts";
-import type { Header } from "./header.ts";
+import type { Header } from "./read/header.ts";
 import { need, reject } from "./verdict.ts";
 
 export type Value = R.Value;

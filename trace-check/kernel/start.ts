@@ -3,10 +3,10 @@
 import { compareDigest } from "./applied.ts";
 import type { Runs, Start } from "./certificate.ts";
 import type { Context } from "./entries.ts";
-import type { Header } from "./header.ts";
 import type { Host } from "./host.ts";
-import { canonical, list, natural } from "./json.ts";
-import type { Line } from "./read-line.ts";
+import type { Header } from "./read/header.ts";
+import { canonical, list, natural } from "./read/json.ts";
+import type { Line } from "./read/read-line.ts";
 import { record, setOf, tuple, type Value } from "./spec.ts";
 import { compareState } from "./state.ts";
 import { need } from "./verdict.ts";

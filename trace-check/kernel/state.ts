@@ -1,8 +1,8 @@
 /** Compares the logged state of a server with the spec's. */
 import type { Context } from "./entries.ts";
 import type { Host } from "./host.ts";
-import type { Log, State } from "./read-line.ts";
-import type { Reader } from "./reader.ts";
+import type { Log, State } from "./read/read-line.ts";
+import type { Reader } from "./read/reader.ts";
 import { itemsOf, type Spec, termOf, type Value } from "./spec.ts";
 import type { SpecMessage } from "./spec-message.ts";
 import { need, needSame, reject } from "./verdict.ts";

@@ -1,6 +1,6 @@
 /** What a trace can be about. A pass says nothing about a subject that no line shows. */
-import type { Line } from "./read-line.ts";
-import type { Message } from "./read-message.ts";
+import type { Line } from "./read/read-line.ts";
+import type { Message } from "./read/read-message.ts";
 
 const hasMembers = (it: Pick<Message, "configuration" | "entries">): boolean =>
   it.configuration !== undefined || it.entries?.some(hasMembers) === true;

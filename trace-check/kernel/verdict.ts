@@ -1,5 +1,5 @@
 /** The kernel's verdict. Every check either holds or throws, and a throw means "not certified". */
-import type { Excused } from "./excuses.ts";
+import type { Excused } from "./assumptions/excuses.ts";
 
 /** What a certificate takes for granted. */
 export interface Assumed {

@@ -1,9 +1,9 @@
 /** The kernel's entry point. README.md in this folder explains what its verdict means. */
 import { FormatError } from "../../src/trace/error.ts";
+import type { GuessChange } from "./assumptions/fixed-voters.ts";
 import type { Move, Reading, Start } from "./certificate.ts";
-import type { GuessChange } from "./fixed-voters.ts";
-import type { Section } from "./header.ts";
-import { Lines, type ParsedLine, type Place } from "./lines.ts";
+import type { Section } from "./read/header.ts";
+import { Lines, type ParsedLine, type Place } from "./read/lines.ts";
 import type { IsNeeded } from "./recent.ts";
 import { Replay } from "./replay.ts";
 import type { Observer } from "./spec.ts";

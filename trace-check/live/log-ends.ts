@@ -2,8 +2,8 @@
  * Writes a whole log that has only grown as `[from, entries]`. Otherwise the recorded lines would
  * grow with the square of the run. In any doubt, a line stays as it is.
  */
-import { type DecodedCall, isPartOfLog } from "../kernel/decode.ts";
-import { type Fields, isObject, toList } from "../kernel/json.ts";
+import { type DecodedCall, isPartOfLog } from "../kernel/read/decode.ts";
+import { type Fields, isObject, toList } from "../kernel/read/json.ts";
 import { canonicalJson } from "../read/files/json.ts";
 import { writeLine } from "./recordable.ts";
 import type { RunningSearch } from "./running-search.ts";

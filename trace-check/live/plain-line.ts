@@ -2,8 +2,8 @@
  * JSON leaves out the getters of a class, and obeys `toJSON`. The running search does the opposite.
  * So both get the same plain copy of such an object, or the record could lack what broke a rule.
  */
-import { KINDS, PLACES } from "../kernel/canonical.ts";
-import { type Fields, isObject } from "../kernel/json.ts";
+import { KINDS, PLACES } from "../kernel/read/canonical.ts";
+import { type Fields, isObject } from "../kernel/read/json.ts";
 
 /** The format's fields of one kind of object, and the kinds of the objects in them. */
 interface Shape {

@@ -1,7 +1,7 @@
 /** A line as JSON, although a program may give all fields of its server, such as a timer. */
-import { isKind } from "../kernel/canonical.ts";
-import type { Ignored } from "../kernel/interpreter.ts";
-import { isObject, MAX_JSON_DEPTH } from "../kernel/json.ts";
+import { isKind } from "../kernel/read/canonical.ts";
+import type { Ignored } from "../kernel/read/interpreter.ts";
+import { isObject, MAX_JSON_DEPTH } from "../kernel/read/json.ts";
 import { lineJson } from "../read/files/json.ts";
 
 /** Leaves room for the objects around an ignored value. */

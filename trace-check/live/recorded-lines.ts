@@ -1,6 +1,6 @@
 /** Keeps the lines of a running program, and gives them to the stages as a file. */
 import { TraceFormatError } from "../../src/trace/error.ts";
-import type { Ignored } from "../kernel/interpreter.ts";
+import type { Ignored } from "../kernel/read/interpreter.ts";
 import { findSections } from "../read/files/sections.ts";
 import { HEADER_LINE } from "../read/files/traces.ts";
 import { runSync, type Work } from "../read/files/work.ts";

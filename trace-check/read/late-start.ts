@@ -1,5 +1,5 @@
 /** `--late-start` says the same as `lateStart` in the header. All later stages read only that. */
-import { HANDLER_FORMAT, WIRE_FORMAT } from "../kernel/decode-header.ts";
+import { HANDLER_FORMAT, WIRE_FORMAT } from "../kernel/read/decode-header.ts";
 import { fieldsOf } from "./files/fields.ts";
 import type { Section } from "./files/sections.ts";
 

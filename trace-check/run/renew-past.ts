@@ -4,9 +4,9 @@
  * The search can supply other steps. The kernel then checks the result like any other.
  */
 import { checkRules } from "../checks/checks.ts";
-import { NO_WITNESS } from "../kernel/assumed.ts";
 import type { Certificate } from "../kernel/certificate.ts";
-import { LACKS_ENTRY } from "../kernel/losses.ts";
+import { NO_WITNESS } from "../kernel/missing/assumed.ts";
+import { LACKS_ENTRY } from "../kernel/missing/losses.ts";
 import type { Verdict } from "../kernel/verdict.ts";
 import { openExecution } from "../read/execution.ts";
 import type { Section } from "../read/files/sections.ts";

@@ -6,8 +6,8 @@
 import { IS_SPEC_PROVED, SPEC_IS_UNPROVED } from "../../src/tla/engine/unproved.ts";
 import { TraceFormatError } from "../../src/trace/error.ts";
 import type { Certificate, Move } from "../kernel/certificate.ts";
-import { countValues } from "../kernel/json.ts";
-import { Mapping } from "../kernel/mapping.ts";
+import { countValues } from "../kernel/read/json.ts";
+import { Mapping } from "../kernel/read/mapping.ts";
 import type { Observer } from "../kernel/spec.ts";
 import type { Verdict } from "../kernel/verdict.ts";
 import { fieldsOf } from "../read/files/fields.ts";

@@ -1,7 +1,7 @@
 import { errorText } from "../../src/support/unknown.ts";
 import type { Certificate, Move } from "../kernel/certificate.ts";
-import { type Fields, list } from "../kernel/json.ts";
-import { Mapping } from "../kernel/mapping.ts";
+import { type Fields, list } from "../kernel/read/json.ts";
+import { Mapping } from "../kernel/read/mapping.ts";
 import { fieldsOf } from "../read/files/fields.ts";
 import { linesOf } from "../read/files/lines.ts";
 import type { Source } from "../read/files/source.ts";

@@ -1,7 +1,7 @@
 /** A certificate of format 1 has two tables in place of a mapping. Its reader converts them here. */
-import { listFields } from "../kernel/canonical.ts";
-import { Mapping, type Speller } from "../kernel/mapping.ts";
-import { NO_TYPE, writeKeys, writePath } from "../kernel/notation.ts";
+import { listFields } from "../kernel/read/canonical.ts";
+import { Mapping, type Speller } from "../kernel/read/mapping.ts";
+import { NO_TYPE, writeKeys, writePath } from "../kernel/read/notation.ts";
 import type { ReadAs } from "../kernel/verdict.ts";
 import { normalizeName } from "../read/lenient/spelling.ts";
 import { spellMark } from "../read/mapping/marks.ts";

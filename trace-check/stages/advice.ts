@@ -1,5 +1,5 @@
 import { TraceFormatError } from "../../src/trace/error.ts";
-import { isIgnoring, requireRule } from "../kernel/mapping.ts";
+import { isIgnoring, requireRule } from "../kernel/read/mapping.ts";
 import type { Section } from "../read/files/sections.ts";
 import { type FileLocation, QuietTrace } from "../read/files/traces.ts";
 import type { Work } from "../read/files/work.ts";

@@ -2,7 +2,7 @@
 
 import { truncate } from "../../src/support/text.ts";
 import { TraceFormatError } from "../../src/trace/error.ts";
-import { UNENDED_STEP } from "../kernel/forms.ts";
+import { UNENDED_STEP } from "../kernel/read/forms.ts";
 import { parseRecord, TRACE_FILTER } from "../read/files/logs.ts";
 import type { Section } from "../read/files/sections.ts";
 import { type MalformedTrace, malformedBy, NeedsUnpacking } from "../read/files/traces.ts";

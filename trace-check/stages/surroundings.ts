@@ -2,8 +2,8 @@
  * A piece of a trace may need an assumption, or lose its certificate, only because the lines beyond
  * its ends are cut off. This looks for such lines. It also tells which stops lead up to a failure.
  */
-import { type DecodedCall, type DecodedMessage, isOutsideRaft } from "../kernel/decode.ts";
-import { canonical, toList } from "../kernel/json.ts";
+import { type DecodedCall, type DecodedMessage, isOutsideRaft } from "../kernel/read/decode.ts";
+import { canonical, toList } from "../kernel/read/json.ts";
 import { fieldsOf } from "../read/files/fields.ts";
 import type { Section } from "../read/files/sections.ts";
 import type { FileLocation } from "../read/files/traces.ts";

@@ -1,5 +1,5 @@
 /** Whether a trace logs applied commands in the form that they have in their entries. */
-import { isObject, toList } from "../kernel/json.ts";
+import { isObject, toList } from "../kernel/read/json.ts";
 import { fieldsOf } from "../read/files/fields.ts";
 import type { FileLocation } from "../read/files/traces.ts";
 import type { AppliedValue, Call, LoggedEntry } from "../read/handlers/call.ts";

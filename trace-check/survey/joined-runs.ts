@@ -1,6 +1,6 @@
 /** Whether a program has appended several runs to its files, under one header. */
-import { type DecodedCall, isOutsideRaft } from "../kernel/decode.ts";
-import { toList } from "../kernel/json.ts";
+import { type DecodedCall, isOutsideRaft } from "../kernel/read/decode.ts";
+import { toList } from "../kernel/read/json.ts";
 import type { Section } from "../read/files/sections.ts";
 import { mapBatches, type Work } from "../read/files/work.ts";
 import { ALL_VALUES } from "../verdict/doubt.ts";

@@ -1,8 +1,8 @@
 /** What the canonical lines of an execution tell, and what they leave open. */
 
 import { FormatError } from "../../src/trace/error.ts";
-import type { DecodedCall, DecodedWireLine } from "../kernel/decode.ts";
-import type { Mapping } from "../kernel/mapping.ts";
+import type { DecodedCall, DecodedWireLine } from "../kernel/read/decode.ts";
+import type { Mapping } from "../kernel/read/mapping.ts";
 import type { Execution } from "../read/execution.ts";
 import { receive, type Work } from "../read/files/work.ts";
 import type { Call, HandlerHeader } from "../read/handlers/call.ts";

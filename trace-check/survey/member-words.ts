@@ -14,7 +14,7 @@ import {
   splitWords,
   TOPIC,
   VERB,
-} from "../kernel/command-words.ts";
+} from "../kernel/clients/command-words.ts";
 
 /** Each sign of a change has one of these, and most commands have none. */
 const ANY_WORD = /conf|member|voter|join|leave|promote|demote|node|server|peer|learner|replica/i;

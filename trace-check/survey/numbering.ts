@@ -5,10 +5,10 @@
  */
 
 import { obtain } from "../../src/support/collections.ts";
-import type { DecodedCall, DecodedMessage } from "../kernel/decode.ts";
-import { isObject, toList } from "../kernel/json.ts";
-import type { Mapping } from "../kernel/mapping.ts";
-import type { Rule } from "../kernel/notation.ts";
+import type { DecodedCall, DecodedMessage } from "../kernel/read/decode.ts";
+import { isObject, toList } from "../kernel/read/json.ts";
+import type { Mapping } from "../kernel/read/mapping.ts";
+import type { Rule } from "../kernel/read/notation.ts";
 import type { FileLocation } from "../read/files/traces.ts";
 import { finished, type Work } from "../read/files/work.ts";
 import type { AppliedValue, HandlerHeader } from "../read/handlers/call.ts";

@@ -1,5 +1,5 @@
 /** What the logger of a whole trace may have forgotten: restarts, a handler, an encoding, a batch or a shift. */
-import type { DecodedCall, DecodedWireLine } from "../kernel/decode.ts";
+import type { DecodedCall, DecodedWireLine } from "../kernel/read/decode.ts";
 import type { Execution } from "../read/execution.ts";
 import { type ResultOf, receive } from "../read/files/work.ts";
 import { Indexing } from "../read/handlers/indexing.ts";

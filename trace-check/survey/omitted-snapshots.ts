@@ -4,7 +4,7 @@
  */
 
 import { obtain } from "../../src/support/collections.ts";
-import type { DecodedCall } from "../kernel/decode.ts";
+import type { DecodedCall } from "../kernel/read/decode.ts";
 import type { FileLocation } from "../read/files/traces.ts";
 import type { Call } from "../read/handlers/call.ts";
 import { ALL_VALUES, type Doubted } from "../verdict/doubt.ts";

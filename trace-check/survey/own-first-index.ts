@@ -2,7 +2,7 @@
  * A header may have a `first_index` that means something else, such as the first index of a store.
  * The empty logs then contradict it, or the headers contradict each other.
  */
-import { escapeName } from "../kernel/notation.ts";
+import { escapeName } from "../kernel/read/notation.ts";
 import type { Execution } from "../read/execution.ts";
 import { fieldsOf } from "../read/files/fields.ts";
 import type { Section } from "../read/files/sections.ts";

@@ -1,6 +1,6 @@
 /** Whether a trace logs requested commands in the form that they have in their entries. */
-import type { DecodedCall } from "../kernel/decode.ts";
-import { isObject, toList } from "../kernel/json.ts";
+import type { DecodedCall } from "../kernel/read/decode.ts";
+import { isObject, toList } from "../kernel/read/json.ts";
 import type { FileLocation } from "../read/files/traces.ts";
 import type { Doubted } from "../verdict/doubt.ts";
 import type { Unknown } from "../verdict/findings.ts";

@@ -1,8 +1,8 @@
 /** The entries that the lines of a trace have shown so far, in logs and in requests. */
 
 import { obtain } from "../../src/support/collections.ts";
-import type { DecodedWireLine } from "../kernel/decode.ts";
-import { toList } from "../kernel/json.ts";
+import type { DecodedWireLine } from "../kernel/read/decode.ts";
+import { toList } from "../kernel/read/json.ts";
 import type { Call, LoggedEntry } from "../read/handlers/call.ts";
 import { batchOf, entryJson } from "../read/handlers/entries.ts";
 import { readEntry } from "../read/handlers/read-entry.ts";

@@ -1,8 +1,8 @@
 /** Whether a kind of message is logged at only one of its two ends. */
 
 import { obtain } from "../../src/support/collections.ts";
-import { type DecodedCall, type DecodedWireLine, isOutsideRaft } from "../kernel/decode.ts";
-import { toList } from "../kernel/json.ts";
+import { type DecodedCall, type DecodedWireLine, isOutsideRaft } from "../kernel/read/decode.ts";
+import { toList } from "../kernel/read/json.ts";
 import type { FileLocation } from "../read/files/traces.ts";
 import type { Doubted, Value } from "../verdict/doubt.ts";
 import type { Accusation, Unknown } from "../verdict/findings.ts";

@@ -1,8 +1,8 @@
 /** Whether servers seem to restart, in a trace that never logs `restarted`. */
 
 import { obtain } from "../../src/support/collections.ts";
-import type { DecodedCall, DecodedWireLine } from "../kernel/decode.ts";
-import { toList } from "../kernel/json.ts";
+import type { DecodedCall, DecodedWireLine } from "../kernel/read/decode.ts";
+import { toList } from "../kernel/read/json.ts";
 import type { FileLocation } from "../read/files/traces.ts";
 import type { Doubted } from "../verdict/doubt.ts";
 import type { Accusation, Unknown } from "../verdict/findings.ts";

@@ -1,6 +1,6 @@
 /** Whether the messages of a trace show the first election of its cluster. */
-import type { DecodedWireLine } from "../kernel/decode.ts";
-import { toList } from "../kernel/json.ts";
+import type { DecodedWireLine } from "../kernel/read/decode.ts";
+import { toList } from "../kernel/read/json.ts";
 import type { FileLocation } from "../read/files/traces.ts";
 import type { HandlerHeader } from "../read/handlers/call.ts";
 import { LATE_START } from "../read/late-start.ts";

@@ -2,7 +2,7 @@
  * What a pass may have to assume. Each row has a safe program and an ordinary bug that write the
  * same lines. `--expect` takes these names, and docs/reference/assumptions.md is made from this list.
  */
-import type { Excuse, Origin } from "../kernel/excuses.ts";
+import type { Excuse, Origin } from "../kernel/assumptions/excuses.ts";
 
 /** The name of an assumption. */
 export type AssumptionName = Excuse | "unreadTrace";

@@ -1,9 +1,9 @@
 /** Changes one value of a certified trace, and gives the kernel the old certificate. */
 
 import type { Certificate } from "../../../trace-check/kernel/certificate.ts";
-import { canonical, countValues } from "../../../trace-check/kernel/json.ts";
-import { Mapping } from "../../../trace-check/kernel/mapping.ts";
-import { Reader } from "../../../trace-check/kernel/reader.ts";
+import { canonical, countValues } from "../../../trace-check/kernel/read/json.ts";
+import { Mapping } from "../../../trace-check/kernel/read/mapping.ts";
+import { Reader } from "../../../trace-check/kernel/read/reader.ts";
 import { findExecutions, verify } from "../../../trace-check/run/verify-files.ts";
 import type { Line, Random } from "../damage/correct-runs.ts";
 import { fileOf, toSource } from "./run.ts";

@@ -2,7 +2,7 @@
 
 import { ACTIONS } from "../../../trace-check/kernel/actions.ts";
 import type { Certificate, Matches, Move, Start } from "../../../trace-check/kernel/certificate.ts";
-import type { Fields } from "../../../trace-check/kernel/json.ts";
+import type { Fields } from "../../../trace-check/kernel/read/json.ts";
 import { convertTables } from "../../../trace-check/search/certificate-tables.ts";
 
 /** A file of a trace, as it is stored. */

@@ -1,8 +1,13 @@
 /** Any names and any nesting give the same verdict, if the mapping says what they mean. */
 
 import { expect, test } from "vitest";
-import { isKind, listFields, type Place, ROLES } from "../../../trace-check/kernel/canonical.ts";
-import { writePath } from "../../../trace-check/kernel/notation.ts";
+import {
+  isKind,
+  listFields,
+  type Place,
+  ROLES,
+} from "../../../trace-check/kernel/read/canonical.ts";
+import { writePath } from "../../../trace-check/kernel/read/notation.ts";
 import { typeNamed } from "../../../trace-check/read/lenient/messages.ts";
 import { isLong } from "../../sample.ts";
 import { fullRun, type Line, type Random, randomFrom } from "../damage/correct-runs.ts";

@@ -6,7 +6,11 @@
 
 import { withCommas } from "../../../src/support/counted.ts";
 import { FormatError } from "../../../src/trace/error.ts";
-import { type EtcdEvent, type EtcdMessage, translateMessage } from "../../kernel/etcd-event.ts";
+import {
+  type EtcdEvent,
+  type EtcdMessage,
+  translateMessage,
+} from "../../kernel/read/etcd-event.ts";
 import type { Call, LoggedEntry, LoggedMessage, LoggedState } from "../handlers/call.ts";
 import { MAX_UNLOGGED_ENTRIES } from "../handlers/call.ts";
 import { configurationAfter } from "./configuration.ts";

@@ -1,7 +1,7 @@
 /** The voters after a change, by the rules of etcd's raft. */
 
 import type { TraceConfiguration } from "../../../src/trace/format.ts";
-import { applyChanges, type EtcdEvent } from "../../kernel/etcd-event.ts";
+import { applyChanges, type EtcdEvent } from "../../kernel/read/etcd-event.ts";
 
 /**
  * The configuration of an entry with these changes. Several voters change by a joint configuration.

@@ -3,7 +3,7 @@
  * write. So a crash rolls back the last steps of a server, unless one of their messages was
  * received.
  */
-import type { EtcdEvent, EtcdMessage } from "../../kernel/etcd-event.ts";
+import type { EtcdEvent, EtcdMessage } from "../../kernel/read/etcd-event.ts";
 
 /** With AsyncStorageWrites, this many different Readys may wait for the disk. */
 const MAX_UNSTORED = 64;

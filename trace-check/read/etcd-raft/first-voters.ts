@@ -1,7 +1,7 @@
 /** Finds the voters with which a cluster of etcd's raft begins. Its trace has no header. */
 
 import { sameServers } from "../../../src/trace/same-servers.ts";
-import type { EtcdEvent } from "../../kernel/etcd-event.ts";
+import type { EtcdEvent } from "../../kernel/read/etcd-event.ts";
 
 /** Why the lines do not show the first voters. */
 export interface Doubt {

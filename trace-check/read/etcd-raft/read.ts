@@ -1,7 +1,7 @@
 /** The decoder for files that etcd-io/raft writes. */
 
 import { counted } from "../../../src/support/counted.ts";
-import { decodeEtcdEvent, type EtcdEvent } from "../../kernel/etcd-event.ts";
+import { decodeEtcdEvent, type EtcdEvent } from "../../kernel/read/etcd-event.ts";
 import type { ParsedLine, Section } from "../files/sections.ts";
 import { atLine, invalid, WHOLE_FILE } from "../files/traces.ts";
 import { type Batches, mapBatches, receive } from "../files/work.ts";

@@ -1,7 +1,7 @@
 /** A first pass over a trace of etcd's raft. It collects facts that only later lines show. */
 
 import { sameServers } from "../../../src/trace/same-servers.ts";
-import type { EtcdEvent, EtcdMessage } from "../../kernel/etcd-event.ts";
+import type { EtcdEvent, EtcdMessage } from "../../kernel/read/etcd-event.ts";
 import { Incarnation, SentMessages } from "./crashes.ts";
 import { FirstVoters } from "./first-voters.ts";
 

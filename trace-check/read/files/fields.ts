@@ -1,5 +1,5 @@
 /** Looks into parsed JSON before a decoder has checked its form. */
-import type { Fields } from "../../kernel/json.ts";
+import type { Fields } from "../../kernel/read/json.ts";
 
 export type { Fields };
 

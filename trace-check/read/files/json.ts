@@ -2,7 +2,7 @@
 
 import { duplicateKey } from "../../../src/trace/duplicate-keys.ts";
 import { FormatError } from "../../../src/trace/error.ts";
-import { EXACT_NUMBER, MAX_JSON_DEPTH, parseLine } from "../../kernel/json.ts";
+import { EXACT_NUMBER, MAX_JSON_DEPTH, parseLine } from "../../kernel/read/json.ts";
 
 const LARGE_INTEGER = /^-?\d{16,}$/;
 

@@ -1,5 +1,5 @@
 /** Finds the lines of a trace in a program's log, where the decoder has found no header. */
-import { isObject } from "../../kernel/json.ts";
+import { isObject } from "../../kernel/read/json.ts";
 import { cutSuffix, findObjectStart } from "./framing.ts";
 import { linesOf } from "./lines.ts";
 import type { Source } from "./source.ts";

@@ -1,9 +1,13 @@
 /** Reads a record of a doubtful file as some traces are read, to see whether it is a line of them. */
 import { isObject } from "../../../src/support/unknown.ts";
 import { FormatError } from "../../../src/trace/error.ts";
-import { decodeLine } from "../../kernel/decode.ts";
-import { type DecodedHeader, HANDLER_FORMAT, WIRE_FORMAT } from "../../kernel/decode-header.ts";
-import { Interpreter } from "../../kernel/interpreter.ts";
+import { decodeLine } from "../../kernel/read/decode.ts";
+import {
+  type DecodedHeader,
+  HANDLER_FORMAT,
+  WIRE_FORMAT,
+} from "../../kernel/read/decode-header.ts";
+import { Interpreter } from "../../kernel/read/interpreter.ts";
 import { Rejection } from "../../kernel/verdict.ts";
 import { type Fields, fieldsOf } from "../files/fields.ts";
 import { fieldNamed } from "../lenient/spelling.ts";

@@ -5,7 +5,7 @@
 
 import type { TraceConfiguration } from "../../../src/trace/format.ts";
 import type { Role } from "../../../src/trace/protocol/index.ts";
-import { type DecodedHeader, HANDLER_FORMAT } from "../../kernel/decode-header.ts";
+import { type DecodedHeader, HANDLER_FORMAT } from "../../kernel/read/decode-header.ts";
 import { fieldsOf } from "../files/fields.ts";
 import type { MessageType } from "../lenient/messages.ts";
 

@@ -1,6 +1,6 @@
 /** One process may run many Rafts. The field `group` keeps their lines apart. */
 
-import { parseRule } from "../../kernel/notation.ts";
+import { parseRule } from "../../kernel/read/notation.ts";
 import { fieldsOf } from "../files/fields.ts";
 import { canonicalJson } from "../files/json.ts";
 import { Notices } from "../files/notices.ts";

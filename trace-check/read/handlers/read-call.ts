@@ -7,9 +7,9 @@ import {
   type DecodedMessage,
   type DecodedState,
   isPartOfLog,
-} from "../../kernel/decode.ts";
-import { decodeAt } from "../../kernel/forms.ts";
-import { toList } from "../../kernel/json.ts";
+} from "../../kernel/read/decode.ts";
+import { decodeAt } from "../../kernel/read/forms.ts";
+import { toList } from "../../kernel/read/json.ts";
 import { canonicalJson } from "../files/json.ts";
 import type { Notices } from "../files/notices.ts";
 import type { Asked, Call, LoggedMessage, LoggedState, OtherMessage } from "./call.ts";

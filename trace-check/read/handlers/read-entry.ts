@@ -1,10 +1,10 @@
 /** Reads entries. Every field of an entry is kept, so that every field is compared. */
 
 import { FormatError } from "../../../src/trace/error.ts";
-import { decodeMembers } from "../../kernel/decode.ts";
-import { decodeAt, parseDigits } from "../../kernel/forms.ts";
-import { countValues, type Fields, isObject } from "../../kernel/json.ts";
-import { joinSets } from "../../kernel/read-entry.ts";
+import { decodeMembers } from "../../kernel/read/decode.ts";
+import { decodeAt, parseDigits } from "../../kernel/read/forms.ts";
+import { countValues, type Fields, isObject } from "../../kernel/read/json.ts";
+import { joinSets } from "../../kernel/read/read-entry.ts";
 import { fieldsOf } from "../files/fields.ts";
 import { canonicalJson, parseJson } from "../files/json.ts";
 import { fieldNamed, normalizeName, Spelling } from "../lenient/spelling.ts";

@@ -5,8 +5,8 @@ import {
   decodeSnapshotMembers,
   findCommit,
   isOutsideRaft,
-} from "../../kernel/decode.ts";
-import { nameOf } from "../../kernel/json.ts";
+} from "../../kernel/read/decode.ts";
+import { nameOf } from "../../kernel/read/json.ts";
 import { canonicalJson } from "../files/json.ts";
 import { Notices } from "../files/notices.ts";
 import type { LoggedMessage, OtherMessage } from "./call.ts";

@@ -1,8 +1,8 @@
 /** Reads what the rules of pre-votes need. A mapping leaves these fields as the program spells them. */
 
 import { isObject } from "../../../src/support/unknown.ts";
-import type { DecodedCall, DecodedMessage } from "../../kernel/decode.ts";
-import { toList } from "../../kernel/json.ts";
+import type { DecodedCall, DecodedMessage } from "../../kernel/read/decode.ts";
+import { toList } from "../../kernel/read/json.ts";
 import type { Call, PreVote } from "./call.ts";
 
 /** A flag with such a name asks the receiver to forget its leader. */

@@ -1,5 +1,5 @@
 /** Section 8 of the paper: a client numbers its commands, so that a server recognises a retry. */
-import { canonical, type Fields, isObject } from "../../kernel/json.ts";
+import { canonical, type Fields, isObject } from "../../kernel/read/json.ts";
 import { normalizeName } from "../lenient/spelling.ts";
 
 const CLIENT = /^(client|clerk|session)(id)?$/;

@@ -2,7 +2,7 @@
  * A leader may wrap a client's command, or stamp it with a time. Such a likeness only prevents a
  * failure. The kernel certifies nothing but equal commands.
  */
-import { isObject, isSame } from "../../kernel/json.ts";
+import { isObject, isSame } from "../../kernel/read/json.ts";
 import { parseJson } from "../files/json.ts";
 import type { LoggedEntry } from "./call.ts";
 

@@ -23,9 +23,9 @@ import {
 } from "../../../src/trace/protocol/index.ts";
 import { asObject, describeValue } from "../../../src/trace/shape.ts";
 import { recoverAfter, type TraceForm, traceForm } from "../../../src/trace/trace-form.ts";
-import { ROLES } from "../../kernel/canonical.ts";
-import { decodeRole } from "../../kernel/decode.ts";
-import { parseDigits } from "../../kernel/forms.ts";
+import { ROLES } from "../../kernel/read/canonical.ts";
+import { decodeRole } from "../../kernel/read/decode.ts";
+import { parseDigits } from "../../kernel/read/forms.ts";
 import { fieldsOf } from "../files/fields.ts";
 import { canonicalJson, largeInteger } from "../files/json.ts";
 import type { StepLine } from "../files/merge.ts";

@@ -2,12 +2,12 @@
 
 import { FormatError, TraceFormatError } from "../../../src/trace/error.ts";
 import { callsWithoutHeader } from "../../../src/trace/header.ts";
-import { type DecodedHeader, decodeHeader } from "../../kernel/decode-header.ts";
-import { decodeAt, listOf } from "../../kernel/forms.ts";
-import { Interpreter } from "../../kernel/interpreter.ts";
-import { Mapping } from "../../kernel/mapping.ts";
-import type { Rule } from "../../kernel/notation.ts";
-import { MAX_SERVERS } from "../../kernel/reader.ts";
+import { type DecodedHeader, decodeHeader } from "../../kernel/read/decode-header.ts";
+import { decodeAt, listOf } from "../../kernel/read/forms.ts";
+import { Interpreter } from "../../kernel/read/interpreter.ts";
+import { Mapping } from "../../kernel/read/mapping.ts";
+import type { Rule } from "../../kernel/read/notation.ts";
+import { MAX_SERVERS } from "../../kernel/read/reader.ts";
 import { Rejection } from "../../kernel/verdict.ts";
 import { fieldsOf } from "../files/fields.ts";
 import { Notices } from "../files/notices.ts";

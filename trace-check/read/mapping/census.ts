@@ -1,10 +1,10 @@
 /** Reads a sample with a mapping, and lists each object with what the mapping leaves unknown in it. */
 
-import type { MessageKind, Place } from "../../kernel/canonical.ts";
-import { Interpreter } from "../../kernel/interpreter.ts";
-import { type Fields, nameOf } from "../../kernel/json.ts";
-import { type Rule, writePath } from "../../kernel/notation.ts";
-import type { Plan } from "../../kernel/plan.ts";
+import type { MessageKind, Place } from "../../kernel/read/canonical.ts";
+import { Interpreter } from "../../kernel/read/interpreter.ts";
+import { type Fields, nameOf } from "../../kernel/read/json.ts";
+import { type Rule, writePath } from "../../kernel/read/notation.ts";
+import type { Plan } from "../../kernel/read/plan.ts";
 import { fieldsOf } from "../files/fields.ts";
 import type { FileLocation } from "../files/traces.ts";
 import { isWireHeader } from "../wire/format.ts";

@@ -1,7 +1,7 @@
 /** The user's entries: from `--read`, from a header's `read`, or from the file of `--mapping`. */
 import { suggestion } from "../../../src/support/suggest.ts";
-import { KINDS, listFields, PLACES, type Place, ROLES } from "../../kernel/canonical.ts";
-import { listTargets, parseRule } from "../../kernel/notation.ts";
+import { KINDS, listFields, PLACES, type Place, ROLES } from "../../kernel/read/canonical.ts";
+import { listTargets, parseRule } from "../../kernel/read/notation.ts";
 
 /** The right side of a line that `--write-mapping` has left to the user. */
 export const BLANK = "?";

@@ -1,6 +1,6 @@
 /** What a proposed mapping says about the names that no guess explains: it ignores them, or asks. */
-import { type Fields, isObject } from "../../kernel/json.ts";
-import { NO_TYPE, type Rule, writeKeys } from "../../kernel/notation.ts";
+import { type Fields, isObject } from "../../kernel/read/json.ts";
+import { NO_TYPE, type Rule, writeKeys } from "../../kernel/read/notation.ts";
 import {
   BASIC_KINDS,
   type Census,

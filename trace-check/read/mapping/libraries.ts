@@ -2,8 +2,8 @@
  * The names of well-known libraries, from their own message types. Case and punctuation do not
  * count, because each encoder has its own. A row can fail a trace, so it asks for exact evidence.
  */
-import type { MessageKind } from "../../kernel/canonical.ts";
-import { readPath } from "../../kernel/notation.ts";
+import type { MessageKind } from "../../kernel/read/canonical.ts";
+import { readPath } from "../../kernel/read/notation.ts";
 
 /**
  * The library's names for a type, or "" for any name of this kind. Then its kind and its entries.

@@ -1,7 +1,7 @@
 /** Recognises the objects of a library in `libraries.ts`, and writes its entries as a trace spells them. */
-import { isKind, listFields } from "../../kernel/canonical.ts";
-import type { Fields } from "../../kernel/json.ts";
-import { parsePath, readPath, writePath } from "../../kernel/notation.ts";
+import { isKind, listFields } from "../../kernel/read/canonical.ts";
+import type { Fields } from "../../kernel/read/json.ts";
+import { parsePath, readPath, writePath } from "../../kernel/read/notation.ts";
 import { fieldNamed, normalizeName } from "../lenient/spelling.ts";
 import type { Library, Row } from "./libraries.ts";
 

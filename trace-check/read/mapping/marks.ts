@@ -1,6 +1,6 @@
 /** The words by which programs mark no-ops and retries. Only the mapping gives them to the kernel. */
-import type { Fields } from "../../kernel/json.ts";
-import { escapeName, type Mark, readPath, writePath } from "../../kernel/notation.ts";
+import type { Fields } from "../../kernel/read/json.ts";
+import { escapeName, type Mark, readPath, writePath } from "../../kernel/read/notation.ts";
 import { findSerialFields } from "../handlers/retries.ts";
 
 const NO_OP = /^no[-_ ]?op$/i;

@@ -1,6 +1,6 @@
 /** A stored mapping may name a type as `Vote/reply`. Only the trace shows which messages that means. */
-import { requireRule } from "../../kernel/mapping.ts";
-import { type Rule, writeKeys } from "../../kernel/notation.ts";
+import { requireRule } from "../../kernel/read/mapping.ts";
+import { type Rule, writeKeys } from "../../kernel/read/notation.ts";
 import { listSightings, takeCensus } from "./census.ts";
 import type { Sample } from "./sample.ts";
 import { writeLabel } from "./spellings.ts";

@@ -2,7 +2,7 @@
  * Further known spellings, for the RPCs of `fuzz --maelstrom` and `--labrpc`. There, Lockstep has
  * logged every message itself, and an unknown type is an error. In a trace, these names are guesses.
  */
-import type { MessageKind } from "../../kernel/canonical.ts";
+import type { MessageKind } from "../../kernel/read/canonical.ts";
 import { normalizeName } from "../lenient/spelling.ts";
 
 /** By field: its names without case and punctuation. The best come first. */

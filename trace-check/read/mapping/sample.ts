@@ -1,5 +1,5 @@
 /** A bounded sample of a trace that has all its names: the first lines, and each line of a new form. */
-import type { Fields } from "../../kernel/json.ts";
+import type { Fields } from "../../kernel/read/json.ts";
 import type { ParsedLine, Section } from "../files/sections.ts";
 import { receive, type Work } from "../files/work.ts";
 import { remember } from "./remember.ts";

@@ -3,10 +3,10 @@
  * other vote stays invalid: "None" is more likely a word for nobody than a server.
  */
 
-import { decodeLine } from "../../kernel/decode.ts";
-import { type DecodedHeader, WIRE_FORMAT } from "../../kernel/decode-header.ts";
-import * as form from "../../kernel/forms.ts";
-import { isObject, nameOf, toList } from "../../kernel/json.ts";
+import { decodeLine } from "../../kernel/read/decode.ts";
+import { type DecodedHeader, WIRE_FORMAT } from "../../kernel/read/decode-header.ts";
+import * as form from "../../kernel/read/forms.ts";
+import { isObject, nameOf, toList } from "../../kernel/read/json.ts";
 
 /** No check takes more servers, and this bounds the memory until it says so. */
 const MAX_SERVERS = 1000;

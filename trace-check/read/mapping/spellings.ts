@@ -3,11 +3,17 @@
 import { withArticle } from "../../../src/support/counted.ts";
 import { closestName } from "../../../src/support/suggest.ts";
 import { FormatError } from "../../../src/trace/error.ts";
-import { listFields, type Place, ROLES } from "../../kernel/canonical.ts";
-import { type Fields, isObject, nameOf } from "../../kernel/json.ts";
-import { MAX_NAMES, type Speller } from "../../kernel/mapping.ts";
-import { escapeName, NO_TYPE, type Path, writeKeys, writePath } from "../../kernel/notation.ts";
-import type { Plan, Subject } from "../../kernel/plan.ts";
+import { listFields, type Place, ROLES } from "../../kernel/read/canonical.ts";
+import { type Fields, isObject, nameOf } from "../../kernel/read/json.ts";
+import { MAX_NAMES, type Speller } from "../../kernel/read/mapping.ts";
+import {
+  escapeName,
+  NO_TYPE,
+  type Path,
+  writeKeys,
+  writePath,
+} from "../../kernel/read/notation.ts";
+import type { Plan, Subject } from "../../kernel/read/plan.ts";
 import type { TypedNote } from "../files/note.ts";
 import { Notices } from "../files/notices.ts";
 import { PAYLOADS } from "../handlers/read-entry.ts";

@@ -1,6 +1,6 @@
 /** The values in a logged object, by their paths. */
-import { isObject } from "../../kernel/json.ts";
-import { escapeName } from "../../kernel/notation.ts";
+import { isObject } from "../../kernel/read/json.ts";
+import { escapeName } from "../../kernel/read/notation.ts";
 
 export const MAX_DEPTH = 7;
 /** The places of a list that may be fields of their own, as in [term, index]. */

@@ -1,6 +1,6 @@
 /** Writes a mapping and a canonical trace as text. */
 import { truncate } from "../../../src/support/text.ts";
-import { EXACT_NUMBER } from "../../kernel/json.ts";
+import { EXACT_NUMBER } from "../../kernel/read/json.ts";
 import { fieldsOf } from "../files/fields.ts";
 import { canonicalJson } from "../files/json.ts";
 import type { Section } from "../files/sections.ts";

@@ -3,8 +3,8 @@
  * `docs/traces.md` documents it.
  */
 
-import { type DecodedHeader, WIRE_FORMAT } from "../../kernel/decode-header.ts";
-import type { LogEnd } from "../../kernel/read-log-end.ts";
+import { type DecodedHeader, WIRE_FORMAT } from "../../kernel/read/decode-header.ts";
+import type { LogEnd } from "../../kernel/read/read-log-end.ts";
 import type { FileLocation } from "../files/traces.ts";
 import {
   type AppliedValue,

@@ -1,6 +1,6 @@
 /** The lines `chaos` of a wire trace: what the clients of a chaos test have asked and seen, and a stall. */
 import { FormatError } from "../../../src/trace/error.ts";
-import { isObject } from "../../kernel/json.ts";
+import { isObject } from "../../kernel/read/json.ts";
 
 const REQUESTS = ["propose", "read", "inspect"] as const;
 

@@ -6,11 +6,11 @@ import {
   type DecodedMessage,
   type DecodedWireLine,
   isNextSeq,
-} from "../../kernel/decode.ts";
-import { decodeAt, oneOrMany } from "../../kernel/forms.ts";
-import { toList } from "../../kernel/json.ts";
-import { LogEndReader } from "../../kernel/read-log-end.ts";
-import { indexOfApplied } from "../../kernel/reader.ts";
+} from "../../kernel/read/decode.ts";
+import { decodeAt, oneOrMany } from "../../kernel/read/forms.ts";
+import { toList } from "../../kernel/read/json.ts";
+import { LogEndReader } from "../../kernel/read/read-log-end.ts";
+import { indexOfApplied } from "../../kernel/read/reader.ts";
 import type { Fields } from "../files/fields.ts";
 import { canonicalJson } from "../files/json.ts";
 import { requireSame } from "../files/merge.ts";

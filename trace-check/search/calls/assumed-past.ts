@@ -1,5 +1,5 @@
 import type { Start } from "../../kernel/certificate.ts";
-import type { OmittedRuns } from "../../kernel/omitted.ts";
+import type { OmittedRuns } from "../../kernel/missing/omitted.ts";
 import type { Section } from "../../read/files/sections.ts";
 import type { FileLocation } from "../../read/files/traces.ts";
 import type { Cluster } from "../safe-raft/cluster.ts";

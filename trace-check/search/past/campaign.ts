@@ -1,4 +1,4 @@
-import type { Message } from "../../kernel/read-message.ts";
+import type { Message } from "../../kernel/read/read-message.ts";
 import { isLater } from "../../violations/wire/logs.ts";
 import { mayElect } from "../wire/quorums.ts";
 import { makeReply, makeVoteRequest } from "./made-up.ts";

@@ -1,6 +1,6 @@
 /** The first commits of a leader, and the acknowledgements that the trace has for each. */
-import type { Line } from "../../kernel/read-line.ts";
-import type { Message } from "../../kernel/read-message.ts";
+import type { Line } from "../../kernel/read/read-line.ts";
+import type { Message } from "../../kernel/read/read-message.ts";
 import { findLastIndex, isOfLeader } from "./made-up.ts";
 import { OPENING_LINES, type Opening, Requests } from "./opening.ts";
 import { findEnd } from "./tree.ts";

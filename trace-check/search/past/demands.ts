@@ -1,8 +1,8 @@
 /** What the first lines of a late trace need of the time before them. */
 
 import { byKey, obtain } from "../../../src/support/collections.ts";
-import type { Line } from "../../kernel/read-line.ts";
-import type { Message } from "../../kernel/read-message.ts";
+import type { Line } from "../../kernel/read/read-line.ts";
+import type { Message } from "../../kernel/read/read-message.ts";
 import { isLater } from "../../violations/wire/logs.ts";
 import { type FirstCommits, findFirstCommits } from "./credits.ts";
 import { findFirstLog } from "./first-log.ts";

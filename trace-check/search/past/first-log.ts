@@ -1,7 +1,7 @@
 /** A logged state may show only where its log ends. Later lines show which log that is. */
 
 import { byKey } from "../../../src/support/collections.ts";
-import type { Line } from "../../kernel/read-line.ts";
+import type { Line } from "../../kernel/read/read-line.ts";
 import { findLastIndex } from "./made-up.ts";
 import type { ServerOpening } from "./opening.ts";
 import { chooseLonger, EMPTY, findEnd, type Log, type LogTree } from "./tree.ts";

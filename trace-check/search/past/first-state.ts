@@ -1,7 +1,7 @@
 /** The state before the election of the first term. It summarizes all earlier terms. */
 
 import { byKey } from "../../../src/support/collections.ts";
-import { FOUNDING_TERM } from "../../kernel/reachable.ts";
+import { FOUNDING_TERM } from "../../kernel/missing/reachable.ts";
 import { countElectors } from "../../kernel/spec.ts";
 import { isLater } from "../../violations/wire/logs.ts";
 import { isQuorum } from "../wire/quorums.ts";

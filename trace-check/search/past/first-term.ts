@@ -1,8 +1,8 @@
 /** The first term of a late trace. The entries of earlier terms are in the first state. */
 
 import { byKey } from "../../../src/support/collections.ts";
-import { FOUNDING_TERM } from "../../kernel/reachable.ts";
-import type { Line } from "../../kernel/read-line.ts";
+import { FOUNDING_TERM } from "../../kernel/missing/reachable.ts";
+import type { Line } from "../../kernel/read/read-line.ts";
 import { showsLeader } from "./made-up.ts";
 import type { Opening, ServerOpening } from "./opening.ts";
 

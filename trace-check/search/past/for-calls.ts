@@ -1,10 +1,11 @@
 /** Gives the search for handler traces a past: a first state, and made-up calls before the logged ones. */
-import type { DecodedCall } from "../../kernel/decode.ts";
-import type { Fields } from "../../kernel/json.ts";
-import type { OmittedRuns } from "../../kernel/omitted.ts";
-import type { Entry, Voters } from "../../kernel/read-entry.ts";
-import type { Line } from "../../kernel/read-line.ts";
-import type { Message } from "../../kernel/read-message.ts";
+
+import type { OmittedRuns } from "../../kernel/missing/omitted.ts";
+import type { DecodedCall } from "../../kernel/read/decode.ts";
+import type { Fields } from "../../kernel/read/json.ts";
+import type { Entry, Voters } from "../../kernel/read/read-entry.ts";
+import type { Line } from "../../kernel/read/read-line.ts";
+import type { Message } from "../../kernel/read/read-message.ts";
 import type { ParsedLine, Section } from "../../read/files/sections.ts";
 import { invalid, WHOLE_FILE } from "../../read/files/traces.ts";
 import { mapBatches } from "../../read/files/work.ts";

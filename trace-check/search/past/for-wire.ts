@@ -1,10 +1,10 @@
 /** Gives the search for wire traces a trace with made-up lines, and translates its moves back. */
 import type { MessageName, Move } from "../../kernel/certificate.ts";
-import type { Lines } from "../../kernel/lines.ts";
-import type { OmittedRuns } from "../../kernel/omitted.ts";
-import { PackedLines } from "../../kernel/packed-lines.ts";
-import type { Line } from "../../kernel/read-line.ts";
-import type { Message } from "../../kernel/read-message.ts";
+import type { OmittedRuns } from "../../kernel/missing/omitted.ts";
+import type { Lines } from "../../kernel/read/lines.ts";
+import { PackedLines } from "../../kernel/read/packed-lines.ts";
+import type { Line } from "../../kernel/read/read-line.ts";
+import type { Message } from "../../kernel/read/read-message.ts";
 import { type FindLimit, readLimits } from "../wire/limits.ts";
 import { type Part, searchWire } from "../wire/search.ts";
 import { Stuck } from "../wire/stuck.ts";

@@ -2,7 +2,7 @@
  * The lines of one server may begin later than those of the others. Their lines then have the
  * requests that it has got meanwhile, and its replies.
  */
-import type { Message } from "../../kernel/read-message.ts";
+import type { Message } from "../../kernel/read/read-message.ts";
 import { toKey } from "../../kernel/same-message.ts";
 import { isEvidence } from "../wire/trace.ts";
 import { findFirstLog } from "./first-log.ts";

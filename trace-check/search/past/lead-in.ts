@@ -1,4 +1,4 @@
-import type { Message } from "../../kernel/read-message.ts";
+import type { Message } from "../../kernel/read/read-message.ts";
 import { findKnownCommit } from "./demands.ts";
 import type { LateServer, Offer } from "./late-servers.ts";
 import { findNamed, findToldCommit, isOfLeader } from "./made-up.ts";

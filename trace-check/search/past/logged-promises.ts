@@ -1,5 +1,5 @@
 /** The faults of a late handler trace that two lines of one server prove, whatever its past was. */
-import type { Line } from "../../kernel/read-line.ts";
+import type { Line } from "../../kernel/read/read-line.ts";
 import type { Call } from "../../read/handlers/call.ts";
 import { type CallOpening, placeLine } from "./read-calls.ts";
 

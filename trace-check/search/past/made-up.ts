@@ -1,9 +1,9 @@
 /** Lines and messages that no server has logged. */
 import type { Move } from "../../kernel/certificate.ts";
-import { NONE } from "../../kernel/json.ts";
-import type { Entry } from "../../kernel/read-entry.ts";
-import type { Line } from "../../kernel/read-line.ts";
-import type { Message } from "../../kernel/read-message.ts";
+import { NONE } from "../../kernel/read/json.ts";
+import type { Entry } from "../../kernel/read/read-entry.ts";
+import type { Line } from "../../kernel/read/read-line.ts";
+import type { Message } from "../../kernel/read/read-message.ts";
 import type { Log, LogTree } from "./tree.ts";
 
 /** The two ends of a message, and its term. */

@@ -2,7 +2,7 @@
  * Some leaders send their commit index only in heartbeats, and 0 beside entries. Such a 0 does not
  * show what the leader knew before the trace. Its first heartbeat does.
  */
-import type { Message } from "../../kernel/read-message.ts";
+import type { Message } from "../../kernel/read/read-message.ts";
 import type { Opening, ServerOpening } from "./opening.ts";
 
 /** By server: what it may have known to be committed before the trace, although it first sends 0. */

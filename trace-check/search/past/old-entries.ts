@@ -2,9 +2,9 @@
  * What later lines show of the entries from before a handler trace. A list of applied commands has
  * no indexes, so the search needs their contents to place it.
  */
-import { type Fields, isObject } from "../../kernel/json.ts";
-import type { Entry } from "../../kernel/read-entry.ts";
-import type { Line } from "../../kernel/read-line.ts";
+import { type Fields, isObject } from "../../kernel/read/json.ts";
+import type { Entry } from "../../kernel/read/read-entry.ts";
+import type { Line } from "../../kernel/read/read-line.ts";
 import { MAX_ASSUMED_ENTRIES } from "./plan.ts";
 
 export class OldEntries {

@@ -2,8 +2,8 @@
  * Who has elected the first leader of a late trace. The header has the voters at the first line,
  * but that leader may have changed them in old entries, of which the trace shows few or none.
  */
-import { isSame } from "../../kernel/json.ts";
-import type { Voters } from "../../kernel/read-entry.ts";
+import { isSame } from "../../kernel/read/json.ts";
+import type { Voters } from "../../kernel/read/read-entry.ts";
 import { areSame } from "../wire/log-tree.ts";
 import { mayFollow } from "../wire/quorums.ts";
 import type { Demands } from "./demands.ts";

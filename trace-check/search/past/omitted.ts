@@ -1,6 +1,6 @@
-/** Finds the runs of indexes that a certificate can leave out: see kernel/omitted.ts. */
-import type { OmittedRuns } from "../../kernel/omitted.ts";
-import type { Line } from "../../kernel/read-line.ts";
+/** Finds the runs of indexes that a certificate can leave out: see kernel/missing/omitted.ts. */
+import type { OmittedRuns } from "../../kernel/missing/omitted.ts";
+import type { Line } from "../../kernel/read/read-line.ts";
 
 /** So many entries stay on each side of a named index. Shifts and neighbours need room. */
 const MARGIN = 4;

@@ -1,9 +1,9 @@
 /** The first lines of each server, and the messages in them whose other end lies before the trace. */
 
 import { obtain } from "../../../src/support/collections.ts";
-import type { Header } from "../../kernel/header.ts";
-import type { Line } from "../../kernel/read-line.ts";
-import { claimsNothing, type Message } from "../../kernel/read-message.ts";
+import type { Header } from "../../kernel/read/header.ts";
+import type { Line } from "../../kernel/read/read-line.ts";
+import { claimsNothing, type Message } from "../../kernel/read/read-message.ts";
 import { toKey } from "../../kernel/same-message.ts";
 import { hashCopies } from "../wire/copies.ts";
 import { isEvidence } from "../wire/trace.ts";

@@ -1,7 +1,7 @@
 /** Proposes pasts for a trace that begins late: each is a first state, and lines that follow it. */
 import type { Start } from "../../kernel/certificate.ts";
-import type { Line } from "../../kernel/read-line.ts";
-import { isReply } from "../../kernel/read-message.ts";
+import type { Line } from "../../kernel/read/read-line.ts";
+import { isReply } from "../../kernel/read/read-message.ts";
 import { isEvidence } from "../wire/trace.ts";
 import { Demands, type PastKind } from "./demands.ts";
 import { type FirstState, listFirstStates, listFirstTerms } from "./first-state.ts";

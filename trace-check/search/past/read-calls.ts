@@ -2,9 +2,9 @@
 
 import { obtain } from "../../../src/support/collections.ts";
 import type { Numbering } from "../../kernel/certificate.ts";
-import type { DecodedCall } from "../../kernel/decode.ts";
-import type { OmittedRuns } from "../../kernel/omitted.ts";
-import { type Line, readLine } from "../../kernel/read-line.ts";
+import type { OmittedRuns } from "../../kernel/missing/omitted.ts";
+import type { DecodedCall } from "../../kernel/read/decode.ts";
+import { type Line, readLine } from "../../kernel/read/read-line.ts";
 import { reject } from "../../kernel/verdict.ts";
 import type { Execution } from "../../read/execution.ts";
 import type { ParsedLine, Section } from "../../read/files/sections.ts";

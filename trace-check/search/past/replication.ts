@@ -1,4 +1,4 @@
-import type { Message } from "../../kernel/read-message.ts";
+import type { Message } from "../../kernel/read/read-message.ts";
 import { listSets } from "../../violations/wire/quorums.ts";
 import { mayCommit } from "../wire/quorums.ts";
 import type { FirstCommit } from "./credits.ts";

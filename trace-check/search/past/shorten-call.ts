@@ -1,7 +1,8 @@
 /** Takes the omitted indexes out of a call, so that the search counts as the kernel does. */
-import { isPartOfLog } from "../../kernel/decode.ts";
-import { type Fields, isObject } from "../../kernel/json.ts";
-import { type OmittedRuns, shorten } from "../../kernel/omitted.ts";
+
+import { type OmittedRuns, shorten } from "../../kernel/missing/omitted.ts";
+import { isPartOfLog } from "../../kernel/read/decode.ts";
+import { type Fields, isObject } from "../../kernel/read/json.ts";
 
 const INDEX =
   /^(index|commit|leaderCommit|lastApplied|(lastLog|prevLog|lastIncluded|match|next|commit|snapshot)Index)$/;

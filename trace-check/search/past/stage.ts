@@ -1,6 +1,6 @@
 /** The servers while their past is played, and the lines that it has so far. */
-import type { Line, State } from "../../kernel/read-line.ts";
-import type { Message } from "../../kernel/read-message.ts";
+import type { Line, State } from "../../kernel/read/read-line.ts";
+import type { Message } from "../../kernel/read/read-message.ts";
 import type { Counting } from "../wire/quorums.ts";
 import type { Demands } from "./demands.ts";
 import type { FirstState } from "./first-state.ts";

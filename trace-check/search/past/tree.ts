@@ -5,9 +5,9 @@
 
 import { byKey, obtain } from "../../../src/support/collections.ts";
 import type { Runs } from "../../kernel/certificate.ts";
-import type { Entry, Voters } from "../../kernel/read-entry.ts";
-import type { Line, State } from "../../kernel/read-line.ts";
-import type { Message } from "../../kernel/read-message.ts";
+import type { Entry, Voters } from "../../kernel/read/read-entry.ts";
+import type { Line, State } from "../../kernel/read/read-line.ts";
+import type { Message } from "../../kernel/read/read-message.ts";
 import type { LogPoint } from "../../violations/wire/logs.ts";
 import { areSame, type Configuration } from "../wire/log-tree.ts";
 

@@ -1,5 +1,5 @@
 /** Follows the entries that a leader appends before any line logs them, in the order of time. */
-import { NONE } from "../../kernel/json.ts";
+import { NONE } from "../../kernel/read/json.ts";
 import { isEmptyCommand } from "../../read/handlers/entries.ts";
 import type { Server } from "../safe-raft/cluster.ts";
 import { commandAt, numberAt } from "./entries.ts";

@@ -5,8 +5,8 @@ import { setOf } from "../../../src/tla/engine/runtime.ts";
 import type { Value } from "../../../src/tla/engine/values.ts";
 import { FormatError } from "../../../src/trace/error.ts";
 import { votersOf } from "../../kernel/entries.ts";
-import { isSame } from "../../kernel/json.ts";
-import { makeVoters } from "../../kernel/read-entry.ts";
+import { isSame } from "../../kernel/read/json.ts";
+import { makeVoters } from "../../kernel/read/read-entry.ts";
 import {
   type Call,
   type LoggedEntry,

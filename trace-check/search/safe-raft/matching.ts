@@ -3,7 +3,7 @@
  */
 
 import type { FunctionValue, Value } from "../../../src/tla/engine/values.ts";
-import { joinSets } from "../../kernel/read-entry.ts";
+import { joinSets } from "../../kernel/read/read-entry.ts";
 import type { LoggedMessage, OtherMessage } from "../../read/handlers/call.ts";
 import { entryJson } from "../../read/handlers/entries.ts";
 import { votersText } from "../../violations/wire/members.ts";

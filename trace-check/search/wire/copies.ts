@@ -1,8 +1,8 @@
 /** Finds the logged messages that look the same, by the kernel's standard in `looksSame`. */
 
-import { NONE } from "../../kernel/json.ts";
-import type { Voters } from "../../kernel/read-entry.ts";
-import { KINDS, type Kind, type Message } from "../../kernel/read-message.ts";
+import { NONE } from "../../kernel/read/json.ts";
+import type { Voters } from "../../kernel/read/read-entry.ts";
+import { KINDS, type Kind, type Message } from "../../kernel/read/read-message.ts";
 import { hashMessage, toKey } from "../../kernel/same-message.ts";
 
 export type Id = ReturnType<typeof toKey>;

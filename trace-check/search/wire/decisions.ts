@@ -2,7 +2,7 @@
  * The messages of a server that need a step in a certain term. A thread may log a send late, so the
  * order of the lines is not that of the decisions. They are taken in the order of their terms.
  */
-import { NONE } from "../../kernel/json.ts";
+import { NONE } from "../../kernel/read/json.ts";
 import { Recent } from "../../kernel/recent.ts";
 import { MAX_REQUESTS_OF_ONE_ID } from "../../kernel/requests.ts";
 import type { Send } from "./copies.ts";

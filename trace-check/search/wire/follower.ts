@@ -5,7 +5,7 @@
  */
 
 import { firstPosition } from "../../../src/support/collections.ts";
-import { NONE } from "../../kernel/json.ts";
+import { NONE } from "../../kernel/read/json.ts";
 import type { News, Request } from "./agenda.ts";
 import type { Decision } from "./decisions.ts";
 import type { Entry } from "./log-tree.ts";

@@ -1,6 +1,6 @@
 /** Who has led each term, and with which log. The messages nearly always leave only one answer. */
 import type { Runs, Start } from "../../kernel/certificate.ts";
-import type { Header } from "../../kernel/header.ts";
+import type { Header } from "../../kernel/read/header.ts";
 import { reject } from "../../kernel/verdict.ts";
 import { Entry, type Leadership } from "./log-tree.ts";
 import type { Mentions, TermMentions } from "./mentions.ts";

@@ -1,5 +1,5 @@
 /** A leader appends its entries and commits them, each as late as it can. */
-import type { Voters } from "../../kernel/read-entry.ts";
+import type { Voters } from "../../kernel/read/read-entry.ts";
 import { commitMost, tryToCommit } from "./commits.ts";
 import { endOf } from "./copies.ts";
 import type { Decision } from "./decisions.ts";

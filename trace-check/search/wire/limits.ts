@@ -2,9 +2,10 @@
  * The search counts a reply without matchIndex for as much as it can. The kernel holds it to the end
  * that its server has shown in a pre-vote or a rejection. So the search asks for that limit first.
  */
-import { countLostLines } from "../../kernel/decode.ts";
-import type { Lines } from "../../kernel/lines.ts";
-import { Losses } from "../../kernel/losses.ts";
+
+import { Losses } from "../../kernel/missing/losses.ts";
+import { countLostLines } from "../../kernel/read/decode.ts";
+import type { Lines } from "../../kernel/read/lines.ts";
 import { Rejection } from "../../kernel/verdict.ts";
 
 /** By the position of a line: the highest index that such a reply in it can acknowledge. */

@@ -2,7 +2,7 @@
  * All logs of a run form a tree, because an index and a term name one entry and all before it. So a
  * log is just its last entry.
  */
-import type { Voters } from "../../kernel/read-entry.ts";
+import type { Voters } from "../../kernel/read/read-entry.ts";
 import { listSets } from "../../violations/wire/quorums.ts";
 
 export interface Configuration extends Voters {

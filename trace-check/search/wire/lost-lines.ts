@@ -1,7 +1,7 @@
 /** A process that is killed loses its last lines. The lines of other servers show what it has sent. */
 import type { MessageName } from "../../kernel/certificate.ts";
-import type { PackedLines } from "../../kernel/packed-lines.ts";
-import type { Message } from "../../kernel/read-message.ts";
+import type { PackedLines } from "../../kernel/read/packed-lines.ts";
+import type { Message } from "../../kernel/read/read-message.ts";
 import type { Copies } from "./copies.ts";
 import { isEvidence, Line, matters } from "./trace.ts";
 

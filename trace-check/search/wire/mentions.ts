@@ -1,11 +1,11 @@
 /** What the messages of a trace say about each term. */
 
 import { obtain } from "../../../src/support/collections.ts";
-import { decodeMembers } from "../../kernel/decode.ts";
-import { NONE } from "../../kernel/json.ts";
-import { isWholeChange, joinSets, type Voters } from "../../kernel/read-entry.ts";
-import type { Line } from "../../kernel/read-line.ts";
-import type { Message } from "../../kernel/read-message.ts";
+import { decodeMembers } from "../../kernel/read/decode.ts";
+import { NONE } from "../../kernel/read/json.ts";
+import { isWholeChange, joinSets, type Voters } from "../../kernel/read/read-entry.ts";
+import type { Line } from "../../kernel/read/read-line.ts";
+import type { Message } from "../../kernel/read/read-message.ts";
 
 export type Point = readonly [index: number, term: number];
 

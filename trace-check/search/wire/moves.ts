@@ -1,6 +1,6 @@
 /** Merges the steps of all servers into the moves of a certificate. */
 import type { Matches, Move, Runs, Start } from "../../kernel/certificate.ts";
-import { claimsNothing } from "../../kernel/read-message.ts";
+import { claimsNothing } from "../../kernel/read/read-message.ts";
 import type { Entry } from "./log-tree.ts";
 import type { Match, Server, Source, State, Step } from "./server.ts";
 import type { Line } from "./trace.ts";

@@ -1,6 +1,6 @@
 /** SafeRaft's rules for quorums and changes of the voters. The kernel checks them again. */
-import type { Header } from "../../kernel/header.ts";
-import type { Voters } from "../../kernel/read-entry.ts";
+import type { Header } from "../../kernel/read/header.ts";
+import type { Voters } from "../../kernel/read/read-entry.ts";
 import {
   findDisjointQuorums,
   hasMajorities,

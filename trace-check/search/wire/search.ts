@@ -11,8 +11,8 @@
  */
 
 import type { Move, Start } from "../../kernel/certificate.ts";
-import type { Header } from "../../kernel/header.ts";
-import type { Lines } from "../../kernel/lines.ts";
+import type { Header } from "../../kernel/read/header.ts";
+import type { Lines } from "../../kernel/read/lines.ts";
 import { Rejection } from "../../kernel/verdict.ts";
 import { Agenda } from "./agenda.ts";
 import type { Send } from "./copies.ts";

@@ -1,5 +1,5 @@
 /** One server during the search: its variables of SafeRaft, and the steps that it has taken. */
-import { NONE } from "../../kernel/json.ts";
+import { NONE } from "../../kernel/read/json.ts";
 import { type Agenda, Inbox, type Request } from "./agenda.ts";
 import { Choices } from "./choices.ts";
 import type { Send } from "./copies.ts";

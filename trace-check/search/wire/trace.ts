@@ -2,9 +2,9 @@
 
 import { firstPosition } from "../../../src/support/collections.ts";
 import type { Move } from "../../kernel/certificate.ts";
-import { NONE } from "../../kernel/json.ts";
-import type { PackedLines } from "../../kernel/packed-lines.ts";
-import { claimsNothing, type Message } from "../../kernel/read-message.ts";
+import { NONE } from "../../kernel/read/json.ts";
+import type { PackedLines } from "../../kernel/read/packed-lines.ts";
+import { claimsNothing, type Message } from "../../kernel/read/read-message.ts";
 import { type Copies, type CopiesTable, hashCopies, type Send } from "./copies.ts";
 import { Mentions } from "./mentions.ts";
 

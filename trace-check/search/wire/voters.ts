@@ -3,8 +3,8 @@
  * one, and a snapshot hides what it covers.
  */
 import { firstPosition } from "../../../src/support/collections.ts";
-import type { Header } from "../../kernel/header.ts";
-import type { Voters } from "../../kernel/read-entry.ts";
+import type { Header } from "../../kernel/read/header.ts";
+import type { Voters } from "../../kernel/read/read-entry.ts";
 import type { Entry, Leadership } from "./log-tree.ts";
 import type { Mentions, TermMentions } from "./mentions.ts";
 import { changeBetween, isQuorum, mayFollow, smallerQuorums } from "./quorums.ts";

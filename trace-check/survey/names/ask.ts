@@ -1,6 +1,6 @@
 /** The parts of a question about names: a line that has the name, and the options that answer it. */
 import { joined } from "../../../src/support/text.ts";
-import { type Rule, readPath } from "../../kernel/notation.ts";
+import { type Rule, readPath } from "../../kernel/read/notation.ts";
 import { type FileLocation, WHOLE_FILE } from "../../read/files/traces.ts";
 import { type Census, listSightings, type Sighting } from "../../read/mapping/census.ts";
 import { type Answer, Question } from "../../verdict/question.ts";

@@ -1,6 +1,6 @@
 /** One proposed mapping for all traces of a folder. Its names are guessed once, from one sample. */
 
-import type { Rule } from "../../kernel/notation.ts";
+import type { Rule } from "../../kernel/read/notation.ts";
 import type { Section } from "../../read/files/sections.ts";
 import type { Work } from "../../read/files/work.ts";
 import { readHeaderEntries } from "../../read/mapping/canonical.ts";

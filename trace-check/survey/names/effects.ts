@@ -1,6 +1,6 @@
 /** What it can do to a check if an entry is missing or wrong. */
-import type { Rule } from "../../kernel/notation.ts";
-import { REQUEST_TERM } from "../../kernel/notation.ts";
+import type { Rule } from "../../kernel/read/notation.ts";
+import { REQUEST_TERM } from "../../kernel/read/notation.ts";
 import { type Census, hasKind } from "../../read/mapping/census.ts";
 import { type Guess, makesReply } from "../../read/mapping/guess/guess.ts";
 import { ALL_VALUES, type Doubted, type Value } from "../../verdict/doubt.ts";

@@ -1,7 +1,7 @@
 /** The settings for the entries of a log that may help a trace. Only a trial says whether one does. */
-import { listFields } from "../../kernel/canonical.ts";
-import { canonical } from "../../kernel/json.ts";
-import { parseRule } from "../../kernel/notation.ts";
+import { listFields } from "../../kernel/read/canonical.ts";
+import { canonical } from "../../kernel/read/json.ts";
+import { parseRule } from "../../kernel/read/notation.ts";
 import { type Census, listSightings, type Sighting } from "../../read/mapping/census.ts";
 import { guessContent, isLocalNote } from "../../read/mapping/guess/content.ts";
 import { groupBy, isMissing, listFieldsIn } from "../../read/mapping/values.ts";

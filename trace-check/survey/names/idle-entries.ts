@@ -1,8 +1,14 @@
 /** The user's entries that fit nothing in a trace. A run may not need one, or it may be misspelled. */
 import { closestName } from "../../../src/support/suggest.ts";
-import { nameOf } from "../../kernel/json.ts";
-import { isIgnoring } from "../../kernel/mapping.ts";
-import { type Path, parseRule, type Rule, readPath, writePath } from "../../kernel/notation.ts";
+import { nameOf } from "../../kernel/read/json.ts";
+import { isIgnoring } from "../../kernel/read/mapping.ts";
+import {
+  type Path,
+  parseRule,
+  type Rule,
+  readPath,
+  writePath,
+} from "../../kernel/read/notation.ts";
 import type { FileLocation } from "../../read/files/traces.ts";
 import type { Work } from "../../read/files/work.ts";
 import {

@@ -1,6 +1,6 @@
 /** A proposal ignores what it has not understood. So an `ignore` in a file supports no failure. */
-import { isIgnoring } from "../../kernel/mapping.ts";
-import type { Rule } from "../../kernel/notation.ts";
+import { isIgnoring } from "../../kernel/read/mapping.ts";
+import type { Rule } from "../../kernel/read/notation.ts";
 import type { Work } from "../../read/files/work.ts";
 import type { Sample } from "../../read/mapping/sample.ts";
 import { writePrefix } from "../../read/mapping/spellings.ts";

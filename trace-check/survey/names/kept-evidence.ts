@@ -2,7 +2,7 @@
  * The sample of a folder mixes runs, and has only a few of them. So it can miss what a field means.
  * A proposal ignores no field for which the lines of any one trace suggest a meaning.
  */
-import { type Rule, writePath } from "../../kernel/notation.ts";
+import { type Rule, writePath } from "../../kernel/read/notation.ts";
 import type { Section } from "../../read/files/sections.ts";
 import type { Work } from "../../read/files/work.ts";
 import { findDifferentDigest } from "../../read/mapping/guess/digest.ts";

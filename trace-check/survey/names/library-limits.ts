@@ -1,5 +1,5 @@
 /** A library may do something safe that its names cannot say. Then even harm may be none. */
-import { isObject } from "../../kernel/json.ts";
+import { isObject } from "../../kernel/read/json.ts";
 import { fieldsOf } from "../../read/files/fields.ts";
 import type { Section } from "../../read/files/sections.ts";
 import { receive, type Work } from "../../read/files/work.ts";

@@ -1,6 +1,6 @@
 /** Improves the guesser's proposal by trials, one change at a time. */
 
-import type { Rule } from "../../kernel/notation.ts";
+import type { Rule } from "../../kernel/read/notation.ts";
 import type { Work } from "../../read/files/work.ts";
 import type { Census } from "../../read/mapping/census.ts";
 import { type Guess, isAnswer, makeGuess } from "../../read/mapping/guess/guess.ts";

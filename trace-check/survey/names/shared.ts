@@ -3,8 +3,8 @@
  * that question leaves its guesses here. Each later one only tries them, and seeks no certificate.
  * This gives neither PASSED nor FAILED: a trace that may get either has a survey of its own.
  */
-import { requireRule } from "../../kernel/mapping.ts";
-import type { Rule } from "../../kernel/notation.ts";
+import { requireRule } from "../../kernel/read/mapping.ts";
+import type { Rule } from "../../kernel/read/notation.ts";
 import type { Section } from "../../read/files/sections.ts";
 import { WHOLE_FILE } from "../../read/files/traces.ts";
 import type { Work } from "../../read/files/work.ts";

@@ -3,7 +3,7 @@
  * But some programs write that field there too, and their leaders commit by it. A failure that goes
  * away with it must not stand.
  */
-import { requireRule } from "../../kernel/mapping.ts";
+import { requireRule } from "../../kernel/read/mapping.ts";
 import type { Work } from "../../read/files/work.ts";
 import type { Census } from "../../read/mapping/census.ts";
 import { ALL_VALUES } from "../../verdict/doubt.ts";

@@ -1,8 +1,8 @@
 /** The survey of names: how an execution is read, and what that reading leaves open. */
 
 import { closestName } from "../../../src/support/suggest.ts";
-import { isIgnoring, requireRule } from "../../kernel/mapping.ts";
-import { type Rule, writePath } from "../../kernel/notation.ts";
+import { isIgnoring, requireRule } from "../../kernel/read/mapping.ts";
+import { type Rule, writePath } from "../../kernel/read/notation.ts";
 import type { Section } from "../../read/files/sections.ts";
 import { type Work, waitFor } from "../../read/files/work.ts";
 import { readHeaderEntries } from "../../read/mapping/canonical.ts";

@@ -1,5 +1,5 @@
 /** A trial shows how far a trace gets with one mapping. It gives no verdict. */
-import type { Rule } from "../../kernel/notation.ts";
+import type { Rule } from "../../kernel/read/notation.ts";
 import { type Execution, openExecution } from "../../read/execution.ts";
 import type { ParsedLine, Section } from "../../read/files/sections.ts";
 import { type FileLocation, QuietTrace } from "../../read/files/traces.ts";

@@ -2,8 +2,8 @@
  * What a trace may say under a name that was not read. A field that no message of its kind has,
  * beside such a name, is unknown. If some message has it, the others leave out a 0, which is known.
  */
-import type { MessageKind } from "../../kernel/canonical.ts";
-import { type Fields, isObject } from "../../kernel/json.ts";
+import type { MessageKind } from "../../kernel/read/canonical.ts";
+import { type Fields, isObject } from "../../kernel/read/json.ts";
 import {
   type Census,
   hasKind,

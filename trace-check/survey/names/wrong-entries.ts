@@ -2,9 +2,9 @@
  * Looks for an entry of the user that names the wrong value. A real fault can look the same, such as
  * a commit index that is one too high. So this gives only a note.
  */
-import { findValueType } from "../../kernel/canonical.ts";
-import { requireRule } from "../../kernel/mapping.ts";
-import { type Rule, writePath } from "../../kernel/notation.ts";
+import { findValueType } from "../../kernel/read/canonical.ts";
+import { requireRule } from "../../kernel/read/mapping.ts";
+import { type Rule, writePath } from "../../kernel/read/notation.ts";
 import type { Work } from "../../read/files/work.ts";
 import type { Census, Sighting } from "../../read/mapping/census.ts";
 import { isPlausible } from "../../read/mapping/guess/candidates.ts";

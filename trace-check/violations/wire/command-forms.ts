@@ -2,7 +2,7 @@
  * A library may append entries of its own, such as barriers, which no state machine gets. Nothing
  * marks them. So an entry that all servers skip is a command only if it looks like an applied one.
  */
-import { isObject } from "../../kernel/json.ts";
+import { isObject } from "../../kernel/read/json.ts";
 import { parseJson } from "../../read/files/json.ts";
 import type { LoggedEntry } from "../../read/handlers/call.ts";
 import { flatNameOf } from "../../read/handlers/entries.ts";

@@ -2,7 +2,7 @@
  * A Raft may number its applied commands without its empty entries. This finds out whether it does.
  */
 
-import { indexOfApplied } from "../../kernel/reader.ts";
+import { indexOfApplied } from "../../kernel/read/reader.ts";
 import { carries, maySkip } from "../../read/handlers/entries.ts";
 import type { Commits } from "./committed.ts";
 import type { Ended } from "./leaders.ts";

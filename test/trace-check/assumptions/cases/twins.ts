@@ -1,5 +1,5 @@
 /** The form of a case, and what its writers share. */
-import type { Excuse } from "../../../../trace-check/kernel/excuses.ts";
+import type { Excuse } from "../../../../trace-check/kernel/assumptions/excuses.ts";
 import type { Line } from "../../damage/correct-runs.ts";
 import type { Script } from "../../wire/script.ts";
 

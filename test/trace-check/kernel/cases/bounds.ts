@@ -1,7 +1,7 @@
 /** What the logged lines forbid a certificate to assume: of a log, of a term, and of a commit. */
 import type { Move } from "../../../../trace-check/kernel/certificate.ts";
-import type { Fields } from "../../../../trace-check/kernel/json.ts";
-import type { OmittedRuns } from "../../../../trace-check/kernel/omitted.ts";
+import type { OmittedRuns } from "../../../../trace-check/kernel/missing/omitted.ts";
+import type { Fields } from "../../../../trace-check/kernel/read/json.ts";
 import {
   A,
   ACK,

@@ -1,6 +1,6 @@
 /** The moves of a certificate, and its start. */
 import type { Move, Start } from "../../../../trace-check/kernel/certificate.ts";
-import type { Fields } from "../../../../trace-check/kernel/json.ts";
+import type { Fields } from "../../../../trace-check/kernel/read/json.ts";
 import { MAX_CERTIFIED_START } from "../../../../trace-check/kernel/start.ts";
 import { MAX_EXTRA_MOVES } from "../../../../trace-check/kernel/verify.ts";
 import {

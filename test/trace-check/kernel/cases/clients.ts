@@ -1,7 +1,7 @@
 /** The commands and the reads of clients. */
 import type { Move, ReadAnswer } from "../../../../trace-check/kernel/certificate.ts";
-import type { Fields } from "../../../../trace-check/kernel/json.ts";
-import { Mapping } from "../../../../trace-check/kernel/mapping.ts";
+import type { Fields } from "../../../../trace-check/kernel/read/json.ts";
+import { Mapping } from "../../../../trace-check/kernel/read/mapping.ts";
 import { A, APPEND, type Case, fileOf, handlers, LAST, lateHandlers, type Run } from "../run.ts";
 
 const WRITE = { id: "w", command: "a" };

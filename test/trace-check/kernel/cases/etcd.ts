@@ -1,6 +1,6 @@
 /** The events of etcd's raft. */
 import type { Move } from "../../../../trace-check/kernel/certificate.ts";
-import type { Fields } from "../../../../trace-check/kernel/json.ts";
+import type { Fields } from "../../../../trace-check/kernel/read/json.ts";
 import { CAMPAIGN, type Case, LAST, Run } from "../run.ts";
 
 const VOTERS = ["1", "2", "3"];

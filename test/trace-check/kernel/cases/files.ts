@@ -1,5 +1,5 @@
 /** Files, JSON, headers and numberings. */
-import type { Fields } from "../../../../trace-check/kernel/json.ts";
+import type { Fields } from "../../../../trace-check/kernel/read/json.ts";
 import { ACK, APPEND, type Case, FROM_ONE, fileOf, handlers, type Run, wire } from "../run.ts";
 
 const FOLLOWER = { role: "Follower" };

@@ -1,6 +1,6 @@
 /** Habits of logging that the kernel accepts, the voters of snapshots, and digests. */
 import type { Move } from "../../../../trace-check/kernel/certificate.ts";
-import type { Fields } from "../../../../trace-check/kernel/json.ts";
+import type { Fields } from "../../../../trace-check/kernel/read/json.ts";
 import {
   A,
   ACK,

@@ -1,5 +1,5 @@
 /** A RequestVote that a slow thread has built after its election. */
-import type { Fields } from "../../../../trace-check/kernel/json.ts";
+import type { Fields } from "../../../../trace-check/kernel/read/json.ts";
 import { APPEND, ASK, type Case, handlers, LAST, type Run, VOTE, wire } from "../run.ts";
 
 const LATE_ASK = { ...ASK, to: "n3", lastLogIndex: 1, lastLogTerm: 1 };

@@ -1,5 +1,5 @@
 /** Lines that a certificate makes up, indexes that it omits, and entries that a server has lost. */
-import type { OmittedRuns } from "../../../../trace-check/kernel/omitted.ts";
+import type { OmittedRuns } from "../../../../trace-check/kernel/missing/omitted.ts";
 import {
   A,
   ACK,

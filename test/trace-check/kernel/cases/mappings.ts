@@ -1,6 +1,6 @@
 /** The mapping of a certificate, and that of the header. */
-import type { Fields } from "../../../../trace-check/kernel/json.ts";
-import { Mapping } from "../../../../trace-check/kernel/mapping.ts";
+import type { Fields } from "../../../../trace-check/kernel/read/json.ts";
+import { Mapping } from "../../../../trace-check/kernel/read/mapping.ts";
 import { type Case, handlers, type Run, wire } from "../run.ts";
 
 const state = (fields: Fields) => handlers().shows(1, { role: "Follower", ...fields });

@@ -1,6 +1,6 @@
 /** Sent and received messages, in wire traces and in handler traces. */
 import type { Move } from "../../../../trace-check/kernel/certificate.ts";
-import type { Fields } from "../../../../trace-check/kernel/json.ts";
+import type { Fields } from "../../../../trace-check/kernel/read/json.ts";
 import {
   A,
   ACK,

@@ -1,7 +1,7 @@
 /** Logged states, entries and state machines. */
 
-import type { Fields } from "../../../../trace-check/kernel/json.ts";
-import { Mapping } from "../../../../trace-check/kernel/mapping.ts";
+import type { Fields } from "../../../../trace-check/kernel/read/json.ts";
+import { Mapping } from "../../../../trace-check/kernel/read/mapping.ts";
 import {
   A,
   APPEND,

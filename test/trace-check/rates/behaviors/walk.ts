@@ -1,7 +1,7 @@
 /** Random behaviors of SafeRaft.tla. This proposes steps, and the compiled spec decides which it takes. */
 import { Random } from "../../../../src/support/random.ts";
 import type { State } from "../../../../src/tla/engine/spec.ts";
-import type { Header } from "../../../../trace-check/kernel/header.ts";
+import type { Header } from "../../../../trace-check/kernel/read/header.ts";
 import { compile, itemsOf, Spec, type Value } from "../../../../trace-check/kernel/spec.ts";
 import { type SpecMessage, specMessage } from "../../../../trace-check/kernel/spec-message.ts";
 import { startOf } from "../../../../trace-check/kernel/start.ts";

@@ -1,6 +1,6 @@
 /** The unknown paths that may be a missing field, and whether their values fit that field. */
-import { findValueType } from "../../../kernel/canonical.ts";
-import { type Fields, isObject } from "../../../kernel/json.ts";
+import { findValueType } from "../../../kernel/read/canonical.ts";
+import { type Fields, isObject } from "../../../kernel/read/json.ts";
 import type { Sighting } from "../census.ts";
 import {
   groupBy,

@@ -1,7 +1,7 @@
 /** Guesses what the fields of a log's entries mean. */
 
-import { listFields } from "../../../kernel/canonical.ts";
-import { parseSource } from "../../../kernel/notation.ts";
+import { listFields } from "../../../kernel/read/canonical.ts";
+import { parseSource } from "../../../kernel/read/notation.ts";
 import { type Census, listSightings, type Sighting } from "../census.ts";
 import { isNumber } from "../values.ts";
 import { splitName } from "../words.ts";

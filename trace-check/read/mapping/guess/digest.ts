@@ -1,5 +1,5 @@
 /** Finds a digest of the state machine among unknown fields: by its name, or by how its values behave. */
-import { nameOf } from "../../../kernel/json.ts";
+import { nameOf } from "../../../kernel/read/json.ts";
 import type { FileLocation } from "../../files/traces.ts";
 import type { Group, Sighting } from "../census.ts";
 import { groupBy, isMissing, listLeaves } from "../values.ts";

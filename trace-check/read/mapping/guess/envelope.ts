@@ -1,7 +1,7 @@
 /** Opens the object in which a structured logger has wrapped each line, as in `{"record":{…}}`. */
-import { listFields } from "../../../kernel/canonical.ts";
-import { isObject } from "../../../kernel/json.ts";
-import { escapeName } from "../../../kernel/notation.ts";
+import { listFields } from "../../../kernel/read/canonical.ts";
+import { isObject } from "../../../kernel/read/json.ts";
+import { escapeName } from "../../../kernel/read/notation.ts";
 import { normalizeName } from "../../lenient/spelling.ts";
 import type { Sighting } from "../census.ts";
 import { type Guess, makeGuess } from "./guess.ts";

@@ -1,7 +1,7 @@
 /** Guesses which unknown path is a missing field: by its name, or else by its values. */
 
-import { KINDS, listFields } from "../../../kernel/canonical.ts";
-import { REQUEST_TERM, type Rule } from "../../../kernel/notation.ts";
+import { KINDS, listFields } from "../../../kernel/read/canonical.ts";
+import { REQUEST_TERM, type Rule } from "../../../kernel/read/notation.ts";
 import { typeNamed } from "../../lenient/messages.ts";
 import type { Census, Group } from "../census.ts";
 import { writeLabel } from "../spellings.ts";

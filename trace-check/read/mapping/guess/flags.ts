@@ -2,8 +2,8 @@
  * Finds the flags that a message need not have. Nothing asks for a missing one, and without it a
  * correct server looks wrong. So they are found at any depth, whatever their envelope is called.
  */
-import { isIgnoring } from "../../../kernel/mapping.ts";
-import { type Rule, writePath } from "../../../kernel/notation.ts";
+import { isIgnoring } from "../../../kernel/read/mapping.ts";
+import { type Rule, writePath } from "../../../kernel/read/notation.ts";
 import type { Group } from "../census.ts";
 import { splitName } from "../words.ts";
 import type { Candidate } from "./candidates.ts";

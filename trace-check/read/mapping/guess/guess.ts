@@ -1,6 +1,6 @@
 /** What the guesser makes: an entry of a mapping, and the evidence for it. */
-import { requireRule } from "../../../kernel/mapping.ts";
-import type { Rule } from "../../../kernel/notation.ts";
+import { requireRule } from "../../../kernel/read/mapping.ts";
+import type { Rule } from "../../../kernel/read/notation.ts";
 import { remember } from "../remember.ts";
 
 export type Evidence =

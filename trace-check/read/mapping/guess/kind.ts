@@ -1,7 +1,7 @@
 /** Guesses what one message is. Its name decides if it can, and otherwise its fields or its request. */
-import type { MessageKind } from "../../../kernel/canonical.ts";
-import { isObject } from "../../../kernel/json.ts";
-import { escapeName, parsePath } from "../../../kernel/notation.ts";
+import type { MessageKind } from "../../../kernel/read/canonical.ts";
+import { isObject } from "../../../kernel/read/json.ts";
+import { escapeName, parsePath } from "../../../kernel/read/notation.ts";
 import { typeNamed } from "../../lenient/messages.ts";
 import type { Sighting } from "../census.ts";
 import { remember } from "../remember.ts";

@@ -1,6 +1,6 @@
 /** Guesses where a line has its parts: its server, its messages, and the mark of a restart. */
-import { isObject, nameOf } from "../../../kernel/json.ts";
-import { REST } from "../../../kernel/notation.ts";
+import { isObject, nameOf } from "../../../kernel/read/json.ts";
+import { REST } from "../../../kernel/read/notation.ts";
 import { normalizeName } from "../../lenient/spelling.ts";
 import { type Census, listSightings, type Sighting } from "../census.ts";
 import { writeType } from "../spellings.ts";

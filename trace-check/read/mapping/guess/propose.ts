@@ -1,6 +1,6 @@
 /** The guesser: it writes entries for the names that a mapping leaves unknown. It is not trusted. */
 
-import type { Rule } from "../../../kernel/notation.ts";
+import type { Rule } from "../../../kernel/read/notation.ts";
 import { type Census, takeCensus } from "../census.ts";
 import type { Sample } from "../sample.ts";
 import type { SpellingOptions } from "../spellings.ts";

@@ -1,6 +1,6 @@
 /** Writes the right side of an entry, such as `next-1` or `status=ok`, by the values at a path. */
-import { findValueType } from "../../../kernel/canonical.ts";
-import { isObject, nameOf } from "../../../kernel/json.ts";
+import { findValueType } from "../../../kernel/read/canonical.ts";
+import { isObject, nameOf } from "../../../kernel/read/json.ts";
 import { groupBy, isNumber } from "../values.ts";
 import { NEGATIVE, POSITIVE, saysNo, saysYes } from "../words.ts";
 import type { Candidate } from "./candidates.ts";

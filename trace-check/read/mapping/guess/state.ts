@@ -1,6 +1,6 @@
 /** Guesses where a line has its state, and what the values of its role mean. */
-import { listFields } from "../../../kernel/canonical.ts";
-import { isObject, nameOf } from "../../../kernel/json.ts";
+import { listFields } from "../../../kernel/read/canonical.ts";
+import { isObject, nameOf } from "../../../kernel/read/json.ts";
 import { normalizeName } from "../../lenient/spelling.ts";
 import { type Census, listSightings, type Sighting } from "../census.ts";
 import { writeType } from "../spellings.ts";

@@ -1,7 +1,7 @@
 /** Writes the entries for unknown types of messages. `kind.ts` guesses what each message is. */
-import { isKind, type MessageKind } from "../../../kernel/canonical.ts";
-import { type Fields, isObject } from "../../../kernel/json.ts";
-import { NO_TYPE, parsePath, writeKeys } from "../../../kernel/notation.ts";
+import { isKind, type MessageKind } from "../../../kernel/read/canonical.ts";
+import { type Fields, isObject } from "../../../kernel/read/json.ts";
+import { NO_TYPE, parsePath, writeKeys } from "../../../kernel/read/notation.ts";
 import { typeNamed } from "../../lenient/messages.ts";
 import { type Census, hasKind, isReadByKeys, listSightings, type Sighting } from "../census.ts";
 import { writeLabel, writeType } from "../spellings.ts";

@@ -5,10 +5,10 @@
 
 import { obtain } from "../../../../src/support/collections.ts";
 import type { Start } from "../../../kernel/certificate.ts";
-import type { Header } from "../../../kernel/header.ts";
-import type { Lines } from "../../../kernel/lines.ts";
-import type { Line } from "../../../kernel/read-line.ts";
-import type { Message } from "../../../kernel/read-message.ts";
+import type { Header } from "../../../kernel/read/header.ts";
+import type { Lines } from "../../../kernel/read/lines.ts";
+import type { Line } from "../../../kernel/read/read-line.ts";
+import type { Message } from "../../../kernel/read/read-message.ts";
 import { isLater } from "../../../violations/wire/logs.ts";
 import { hashCopies } from "../../wire/copies.ts";
 import { isEvidence, matters } from "../../wire/trace.ts";

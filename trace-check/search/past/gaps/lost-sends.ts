@@ -1,8 +1,8 @@
 /** A message that is received and never sent lies in a gap of its sender. Its values show in which. */
 
 import { firstPosition, obtain } from "../../../../src/support/collections.ts";
-import type { Line } from "../../../kernel/read-line.ts";
-import { isReply, type Message } from "../../../kernel/read-message.ts";
+import type { Line } from "../../../kernel/read/read-line.ts";
+import { isReply, type Message } from "../../../kernel/read/read-message.ts";
 import { hashCopies } from "../../wire/copies.ts";
 import { findLastIndex, isOfLeader } from "../made-up.ts";
 import { type Gap, NEAR, type Track } from "./track.ts";

@@ -5,9 +5,9 @@
 
 import { obtain } from "../../../../src/support/collections.ts";
 import type { Start } from "../../../kernel/certificate.ts";
-import type { Header } from "../../../kernel/header.ts";
-import type { Line } from "../../../kernel/read-line.ts";
-import type { Message } from "../../../kernel/read-message.ts";
+import type { Header } from "../../../kernel/read/header.ts";
+import type { Line } from "../../../kernel/read/read-line.ts";
+import type { Message } from "../../../kernel/read/read-message.ts";
 import { entriesIn } from "../../../kernel/start.ts";
 import { type Counting, mayCommit, mayElect } from "../../wire/quorums.ts";
 import { findKnownCommit } from "../demands.ts";

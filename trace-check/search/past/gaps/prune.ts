@@ -9,9 +9,9 @@
  */
 
 import { obtain } from "../../../../src/support/collections.ts";
-import type { LineShape } from "../../../kernel/gaps.ts";
-import type { Line } from "../../../kernel/read-line.ts";
-import type { Message } from "../../../kernel/read-message.ts";
+import type { LineShape } from "../../../kernel/missing/gaps.ts";
+import type { Line } from "../../../kernel/read/read-line.ts";
+import type { Message } from "../../../kernel/read/read-message.ts";
 import { Needs, type Offer, type Setting } from "./needs.ts";
 import type { Gap, GapLine } from "./track.ts";
 

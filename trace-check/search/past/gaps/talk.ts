@@ -1,9 +1,9 @@
 /** Servers that have a gap together may have talked in it, so that no line has either end of a message. */
 
 import { byKey } from "../../../../src/support/collections.ts";
-import type { Header } from "../../../kernel/header.ts";
-import type { Line } from "../../../kernel/read-line.ts";
-import type { Message } from "../../../kernel/read-message.ts";
+import type { Header } from "../../../kernel/read/header.ts";
+import type { Line } from "../../../kernel/read/read-line.ts";
+import type { Message } from "../../../kernel/read/read-message.ts";
 import { isLater } from "../../../violations/wire/logs.ts";
 import { isEvidence } from "../../wire/trace.ts";
 import { findKnownCommit } from "../demands.ts";

@@ -1,8 +1,9 @@
 /** The gaps of each server, and what is known of that server while its lines are taken. */
-import { countLostLines } from "../../../kernel/decode.ts";
-import type { LineShape } from "../../../kernel/gaps.ts";
-import type { Line } from "../../../kernel/read-line.ts";
-import type { Message } from "../../../kernel/read-message.ts";
+
+import type { LineShape } from "../../../kernel/missing/gaps.ts";
+import { countLostLines } from "../../../kernel/read/decode.ts";
+import type { Line } from "../../../kernel/read/read-line.ts";
+import type { Message } from "../../../kernel/read/read-message.ts";
 import { Requests } from "../opening.ts";
 import { EMPTY } from "../tree.ts";
 
