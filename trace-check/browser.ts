@@ -5,9 +5,15 @@
  */
 
 export { parseJson } from "./read/files/json.ts";
+export type { Note } from "./read/files/note.ts";
 export { hasTraceExtension, isTraceInFolder } from "./read/files/recognize.ts";
 export { incompleteGzipNotice, invalidGzip, type Source } from "./read/files/source.ts";
-export { type MalformedTrace, malformedBy, type TraceToCheck } from "./read/files/traces.ts";
+export {
+  IS_OF_ETCD,
+  type MalformedTrace,
+  malformedBy,
+  type TraceToCheck,
+} from "./read/files/traces.ts";
 export type { Call } from "./read/handlers/call.ts";
 export { Events } from "./read/steps/events.ts";
 export { Names, NIL } from "./read/steps/names.ts";

@@ -7,6 +7,7 @@
  */
 
 export * from "./browser.ts";
+export { WRONG_VALUE, type WrongValue } from "./diagnosis/wrong-value.ts";
 export { findValueType, type MessageKind } from "./kernel/read/canonical.ts";
 export { decodeMembers } from "./kernel/read/decode.ts";
 export { Interpreter } from "./kernel/read/interpreter.ts";
@@ -18,6 +19,7 @@ export { HarmChecker } from "./live/harm-checker.ts";
 export type * from "./public-types.ts";
 export { emptyBasis } from "./read/basis.ts";
 export { canonicalJson } from "./read/files/json.ts";
+export { classifyNote, type Note, noteQuestion, noteText, noteWords } from "./read/files/note.ts";
 export { executionsOf, type Section, sectionsOf } from "./read/files/sections.ts";
 export { type Content, identifyContent } from "./read/folders/content.ts";
 export { isTraceFile, listTraces } from "./read/folders/list.ts";
@@ -48,7 +50,7 @@ export {
   listUncertified,
   type UncertifiedTrace,
 } from "./report/formats/certification.ts";
-export { explanationText, labelled } from "./report/formats/failure-text.ts";
+export { explanationText, labelled, replaceSection } from "./report/formats/failure-text.ts";
 export { githubReport } from "./report/formats/github.ts";
 export { htmlReport, type PicturedDivergence } from "./report/formats/html.ts";
 export { itfText } from "./report/formats/itf.ts";

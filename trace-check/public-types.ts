@@ -3,7 +3,7 @@
 export type { QuestionKind } from "../src/trace/error.ts";
 export type { ReadAs, RejectionCause, Unread } from "./kernel/verdict.ts";
 export type { Basis } from "./read/basis.ts";
-export type { Note, TypedNote } from "./read/files/note.ts";
+export type { Note, TypedNote, WrittenNote } from "./read/files/note.ts";
 export type { FileLocation, MalformedTrace } from "./read/files/traces.ts";
 export type {
   Answered,

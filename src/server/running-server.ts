@@ -13,7 +13,12 @@ export type Outcome<Answer = string> =
    * It was not accepted and will not be executed. The server is stopping or overloaded, the request
    * is too large, or the state machine failed at a query.
    */
-  | { readonly status: "refused"; readonly reason: string }
+  | {
+      readonly status: "refused";
+      readonly reason: string;
+      /** Present if a stop has begun, or if the key-value store has no room for the write. */
+      readonly code?: "stopping" | "storeIsFull";
+    }
   /** It was accepted, but leadership was lost or the wait was aborted. It may or may not be executed. */
   | { readonly status: "unknown"; readonly reason: string };
 

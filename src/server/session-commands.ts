@@ -63,11 +63,7 @@ export const RESERVED_FOR_SESSIONS = `a SessionMachine would take this command f
 /** A SessionMachine answers this query itself. So a server finds one that another object hides. */
 export const PROBE = { query: `${MARK}?`, answer: `${MARK}yes` } as const;
 
-/** Why a leader rejects the commands of sessions. Its beginning makes it final for all clients. */
-export const NO_SESSIONS =
-  "the state machine's object is not a SessionMachine: wrap it in one on all servers. If it hides one, name that in its snapshotWrappers";
-
-/** Its beginning makes it final for clients: see `isFinal`. */
+/** Its beginning makes it final for clients: see `decodeRejection`. */
 export const KEY_TOO_LONG = `the state machine's sessions take a key or a secret of at most ${MAX_KEY_LENGTH} characters`;
 
 /**

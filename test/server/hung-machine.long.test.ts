@@ -1,7 +1,7 @@
 /** The long cases of hung-machine.costly.test.ts. */
 import { setTimeout as pause } from "node:timers/promises";
 import { expect, test } from "vitest";
-import { isFinal } from "../../src/server/codec/client.ts";
+import { decodeRejection, isFinal } from "../../src/server/codec/client.ts";
 import { expectValid, LocalCluster, type Register, until } from "./cluster.ts";
 import { cluster, hang, useCluster } from "./hung-machine.setup.ts";
 
@@ -15,7 +15,7 @@ test("a hung leader hands over, and gives up its clients; the traces pass", asyn
   const outcome = await old.execute("during");
   expect(outcome).toMatchObject({ status: "unknown", reason: expect.stringContaining("apply") });
   // A client must try another server after this reason.
-  expect(outcome.status === "unknown" && isFinal(outcome.reason)).toBe(false);
+  expect(outcome.status === "unknown" && isFinal(decodeRejection(outcome.reason))).toBe(false);
   await cluster.execute("after");
   await expect((await cluster.leader()).transferLeadership(id)).rejects.toThrow("not take over");
   call.end();

@@ -1,6 +1,7 @@
 /** Requests that would make a server remember too much are rejected before they reach the log. */
 import { afterEach, expect, onTestFinished, test } from "vitest";
 import { ClusterClient, SessionMachine } from "../../src/index.ts";
+import { decodeRejection } from "../../src/server/codec/client.ts";
 import { isFinal } from "../../src/server/codec/index.ts";
 import { encodeSessionCommand, KEY_TOO_LONG } from "../../src/server/session-commands.ts";
 import { MAX_ANSWERED_CHARACTERS } from "../../src/server/state-machine/answered-keys.ts";
@@ -39,7 +40,7 @@ test("a long key or secret of a session is rejected, however it is written", asy
       reason: KEY_TOO_LONG,
     });
   }
-  expect(isFinal(KEY_TOO_LONG)).toBe(true);
+  expect(isFinal(decodeRejection(KEY_TOO_LONG))).toBe(true);
   expect((await client.proposeInSession(keyed(longest))).index).toBeGreaterThan(0);
 });
 

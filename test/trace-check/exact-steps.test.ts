@@ -11,6 +11,7 @@ import {
   sectionsOf,
   type TraceToCheck,
 } from "../../trace-check/index.ts";
+import { noteText } from "../../trace-check/read/files/note.ts";
 import { checkExactExecution } from "../../trace-check/steps/exact-steps.ts";
 import { listSeeds } from "../sample.ts";
 import { mutate } from "../tla/engine/mutations.ts";
@@ -122,5 +123,5 @@ test("a check reads a valid, exact file once", async () => {
 test("a valid step trace gets the note that --allow does not apply", async () => {
   const options = { engine: createFileEngine(1), allow: ["VoteIsFree"] };
   const { notes } = await checkPaths([sourceOf(text)], options);
-  expect(notes).toEqual([expect.stringContaining("--allow does not apply")]);
+  expect(notes.map(noteText)).toEqual([expect.stringContaining("--allow does not apply")]);
 });

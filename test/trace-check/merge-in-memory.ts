@@ -5,10 +5,11 @@ import {
   invalidEmptyExecution,
   type StepLine,
 } from "../../trace-check/read/files/merge.ts";
+import type { Note } from "../../trace-check/read/files/note.ts";
 import type { FileLocation, LoadedTrace } from "../../trace-check/read/files/traces.ts";
 
 /** Joins traces that are in memory, one of each server. @throws TraceFormatError */
-export function merge(files: readonly Trace[]): LoadedTrace & { notes: readonly string[] } {
+export function merge(files: readonly Trace[]): LoadedTrace & { notes: readonly Note[] } {
   const { trace, order, notes } = executionOf(files.map((each) => ({ ...each, line: 1 })));
   for (const { file, events } of files) {
     for (const [position, event] of events.entries())

@@ -2,6 +2,7 @@ import { describe, expect, test } from "vitest";
 import { TraceFormatError } from "../../src/trace/error.ts";
 import type { TraceEvent } from "../../src/trace/format.ts";
 import type { Trace } from "../../src/trace/reader.ts";
+import { noteText } from "../../trace-check/read/files/note.ts";
 import { merge } from "./merge-in-memory.ts";
 import { record } from "./record.ts";
 import { TLC_MILLISECONDS, tlcForTests } from "./tlc.ts";
@@ -97,7 +98,7 @@ describe("the files of one execution", () => {
     const heard = alone.events.findIndex((event) => event.received !== undefined);
     const { notes } = merged([{ ...alone, events: alone.events.slice(0, Math.max(1, heard)) }]);
     expect(notes).toHaveLength(2);
-    expect(notes[0]).toContain("there is no file of n2");
+    expect(notes.map(noteText)[0]).toContain("there is no file of n2");
   });
 
   test("are invalid if two belong to the same server", () => {

@@ -3,6 +3,7 @@
 import { TraceFormatError } from "../../src/trace/error.ts";
 import { accuseOfHarm } from "../diagnosis/accusation.ts";
 import type { Execution } from "../read/execution.ts";
+import { type Note, noteQuestion, type WrittenNote } from "../read/files/note.ts";
 import { gatherNotices } from "../read/files/notices.ts";
 import type { Section } from "../read/files/sections.ts";
 import { QuietTrace, WHOLE_FILE } from "../read/files/traces.ts";
@@ -214,7 +215,7 @@ function* checkAsMessages(sections: readonly Section[], options: ChecksOptions):
   const sought = options.effort.has("certificate") ? yield* certifyMessages(wire) : NOT_SOUGHT;
   const named = nameHalfCommit(sought, wire.halfCommit);
   const part = sought.showsNothing ? rejectEmptyPart(sections, sought) : named.part;
-  const advice = part.stuck && options.lateQuestion ? [options.lateQuestion.message] : [];
+  const advice = part.stuck && options.lateQuestion ? [noteQuestion(options.lateQuestion)] : [];
   const findings = [...wire.accusations, ...listCertificate(part)];
   return {
     findings,
@@ -263,22 +264,27 @@ function* orInvalid<Result>(checking: Work<Result>): Work<Result | Checked> {
 }
 
 /** The note for a finding that threads in the program may explain; null for any other. */
-function describeDoubtOfThreads(checked: Checked): string | null {
+function describeDoubtOfThreads(checked: Checked): Note | null {
   const fault = describeFaultOfCalls(checked);
   if (fault === null) return null;
-  return `${fault} The trace has no state, so threads may explain that, and only its messages are checked. If each line is a whole call, add --strict`;
+  const text = `${fault.text} The trace has no state, so threads may explain that, and only its messages are checked. If each line is a whole call, add --strict`;
+  return { ...fault, kind: "doubtOfThreads", text };
 }
 
 function describeFaultOfCalls({
   findings: [found],
   stop,
   part: { stuck },
-}: Checked): string | null {
+}: Checked): Omit<WrittenNote, "kind"> | null {
   if (found === undefined) {
     if (stuck === undefined || (stop.by === "calls" && stop.needsAllowedRule)) return null;
-    return `${stuck.file}:${stuck.line}: as a call, this line has no certificate.`;
+    return {
+      place: `${stuck.file}:${stuck.line}`,
+      text: "as a call, this line has no certificate.",
+    };
   }
-  if (found.kind === "invalid") return found.question.message;
+  if (found.kind === "invalid") return noteQuestion(found.question);
   if (found.kind === "certificate" || found.reads.includes("sending")) return null;
-  return `${found.file}:${found.line}: as a call, this line breaks ${found.rule}.`;
+  const { file, line, rule } = found;
+  return { subject: rule, place: `${file}:${line}`, text: `as a call, this line breaks ${rule}.` };
 }

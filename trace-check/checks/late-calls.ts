@@ -11,6 +11,7 @@ import type { OmittedRuns } from "../kernel/missing/omitted.ts";
 import { Rejection } from "../kernel/verdict.ts";
 import type { Execution } from "../read/execution.ts";
 import { fieldsOf } from "../read/files/fields.ts";
+import type { Note } from "../read/files/note.ts";
 import type { ParsedLine, Section } from "../read/files/sections.ts";
 import { WHOLE_FILE } from "../read/files/traces.ts";
 import { mapBatches, type Work } from "../read/files/work.ts";
@@ -137,10 +138,11 @@ function prepareForHarm(
       },
     }),
   );
-  const notes = runs.map(
-    ([first, count]) =>
-      `${sections[0]?.file}: a report of harm has the indexes from ${withCommas(first + count)} on less ${withCommas(count)}`,
-  );
+  const notes = runs.map(([first, count]) => ({
+    kind: "shiftedHarm",
+    place: `${sections[0]?.file}`,
+    text: `a report of harm has the indexes from ${withCommas(first + count)} on less ${withCommas(count)}`,
+  }));
   return { notes, forHarm: { ...execution, sections } };
 }
 
@@ -173,11 +175,13 @@ function* tryPast(sections: readonly Section[], options: CallOptions): Work<Chec
 }
 
 /** That a loss in a restart was harmless rests on the made-up past. */
-function describeLosses({ cluster }: CallChecker): readonly string[] {
+function describeLosses({ cluster }: CallChecker): readonly Note[] {
   return cluster.notes.all
     .filter(({ kind }) => kind.startsWith("Recovered"))
-    .map(
-      ({ file, line, server, kind }) =>
-        `${file}:${line}: ${kind}: the pass assumes that ${server} had not relied on the lost value before the trace. If it had, that is a bug`,
-    );
+    .map(({ file, line, server, kind }) => ({
+      kind: "lostAtRestart",
+      subject: kind,
+      place: `${file}:${line}`,
+      text: `${kind}: the pass assumes that ${server} had not relied on the lost value before the trace. If it had, that is a bug`,
+    }));
 }

@@ -1,5 +1,6 @@
 import { counted } from "../../src/support/counted.ts";
 import { TraceFormatError } from "../../src/trace/error.ts";
+import { type Note, noteText } from "../read/files/note.ts";
 import { gatherNotices } from "../read/files/notices.ts";
 import type { Section } from "../read/files/sections.ts";
 import { invalid, QuietTrace, WHOLE_FILE } from "../read/files/traces.ts";
@@ -21,8 +22,10 @@ export const RECENT_EVENTS = 32_768;
 
 type Forget = (checker: WireChecker) => void;
 
-const UNCOUNTED =
-  "the applied commands are numbered without the empty entries, and were read in that way";
+const UNCOUNTED: Note = {
+  kind: "uncountedEntries",
+  text: "the applied commands are numbered without the empty entries, and were read in that way",
+};
 
 /**
  * Checks all events, and leaves the reader with the reading that it has used.
@@ -98,7 +101,7 @@ function* checkEvents(
   );
   const notes = gatherNotices(sections);
   if (checker.messages === 0)
-    rejectSilence(file, checker, [...notes.listLosses(), ...describeGaps(gaps)]);
+    rejectSilence(file, checker, [...notes.listLosses(), ...describeGaps(gaps).map(noteText)]);
   const ending = checker.end();
   const { commitQuorum, votersChange } = reader.header;
   if (commitQuorum !== null && (votersChange || checker.coverage.ChangeConfiguration > 0)) {
@@ -137,13 +140,14 @@ function rejectSilence(file: string, checker: WireChecker, losses: readonly stri
 
 const MAX_NAMED_GAPS = 20;
 
-function describeGaps(gaps: readonly Gap[]): readonly string[] {
-  const named = gaps
-    .slice(0, MAX_NAMED_GAPS)
-    .map(
-      ({ file, line, server, count }) =>
-        `${file}:${line}: a gap in seq: ${server} has lost ${counted(count, "line")} before this one`,
-    );
+function describeGaps(gaps: readonly Gap[]): readonly Note[] {
+  const named = gaps.slice(0, MAX_NAMED_GAPS).map(({ file, line, server, count }) => ({
+    kind: "gapInSeq",
+    place: `${file}:${line}`,
+    text: `a gap in seq: ${server} has lost ${counted(count, "line")} before this one`,
+  }));
   const more = gaps.length - named.length;
-  return more === 0 ? named : [...named, `seq shows ${counted(more, "more gap")}`];
+  return more === 0
+    ? named
+    : [...named, { kind: "moreGaps", text: `seq shows ${counted(more, "more gap")}` }];
 }

@@ -8,6 +8,7 @@ import type { Cluster } from "../search/safe-raft/cluster.ts";
 import type { SpecStep } from "../search/safe-raft/faults.ts";
 import { voterSets } from "../search/safe-raft/state.ts";
 import type { KnownFault } from "../verdict/known-faults.ts";
+import type { WrongValue } from "./wrong-value.ts";
 
 /**
  * What a diagnoser reads. `before` is the server in the spec before the call. `server` is the same
@@ -41,7 +42,15 @@ export type Diagnosis = readonly [
   facts: string,
   remedy: string,
   fits?: KnownFault | undefined,
+  details?: DiagnosisDetails | undefined,
 ];
+
+/** What other code needs to know of a diagnosis, so that it need not read the sentences. */
+export interface DiagnosisDetails {
+  /** A change of the voters fails only by the size of its cluster. */
+  readonly isLargeChange?: true;
+  readonly wrongValue?: WrongValue;
+}
 
 /** Null if the mistake that it looks for is not the cause. */
 type Diagnoser = (context: CallContext) => Diagnosis | null;

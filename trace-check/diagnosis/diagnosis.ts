@@ -41,12 +41,12 @@ export function diagnosisOf(checker: CallChecker, failure: Failure): Diagnosis {
     args,
     earlier,
   };
-  const [rule, facts, remedy, fits] =
+  const [rule, facts, remedy, fits, details] =
     fault.kind === "mismatch"
       ? diagnoseMismatch(context, fault)
       : diagnoseGuard(context, fault.guard);
   // A diagnoser returns a whole sentence, or only the words after "It should".
-  return [rule, facts, remedy.endsWith(".") ? remedy : `It should ${remedy}.`, fits];
+  return [rule, facts, remedy.endsWith(".") ? remedy : `It should ${remedy}.`, fits, details];
 }
 
 const REMEDIES: Readonly<Record<OutcomeProperty, string>> = {
@@ -108,9 +108,12 @@ function diagnoseMismatch(
   // Without a message, the value is one of the state. Otherwise it is in a message that was sent.
   if (message === undefined) {
     const facts = `By the earlier lines and the messages, ${part} is ${right}. This line has ${wrong}.`;
-    if (name !== "log") return [name, facts, `${part} should be ${right}.`];
+    const details = { wrongValue: { part, right, wrong } };
+    if (name !== "log") return [name, facts, `${part} should be ${right}.`, undefined, details];
     const should = "store each entry as its leader made it, in the leader's term";
-    return wronglyAccepted(context) ?? keptConflict(context) ?? [name, facts, should];
+    return (
+      wronglyAccepted(context) ?? keptConflict(context) ?? [name, facts, should, undefined, details]
+    );
   }
   // Of a message of an unknown type, only the term of its committed entry is compared.
   if ("isOther" in message) {

@@ -17,8 +17,8 @@ function termGoesBack(context: CallContext): Diagnosis {
   return ["TermGrows", facts, `stay in term ${server.term}`];
 }
 
-function voteText(context: CallContext): string {
-  return `${context.who} had voted for ${namesOf(context, [context.server.vote])} in term ${context.server.term}.`;
+function voteText(context: CallContext, verb: "had" | "has" = "had"): string {
+  return `${context.who} ${verb} voted for ${namesOf(context, [context.server.vote])} in term ${context.server.term}.`;
 }
 
 /** The server has a second vote in a term. The rule depends on how that came about. */
@@ -65,8 +65,7 @@ function logIsBehind(context: CallContext): Diagnosis {
 function notCandidate(context: CallContext): Diagnosis {
   const { who, server } = context;
   const should = "begin an election in a new term, with its own vote";
-  if (server.vote !== server.id)
-    return ["LeaderVotedForItself", voteText(context).replace("had", "has"), should];
+  if (server.vote !== server.id) return ["LeaderVotedForItself", voteText(context, "has"), should];
   const facts = `${who} is not a candidate of term ${server.term}: it has begun no election in it, or has given that election up.`;
   return ["IsCandidate", facts, should];
 }

@@ -15,8 +15,8 @@ import {
   voterSets,
 } from "../search/safe-raft/state.ts";
 import { findContinuedDesign } from "./after-allowed.ts";
+import type { DiagnosisDetails } from "./context.ts";
 import { diagnosisOf } from "./diagnosis.ts";
-import { TOO_MANY_SERVERS } from "./replication.ts";
 
 /** A step that is not enabled. */
 interface Case extends Failure {
@@ -24,7 +24,7 @@ interface Case extends Failure {
   readonly step: SpecStep;
   /** The step's last parameter: a term, an index, or the number of entries that stay. */
   readonly value: number;
-  readonly facts: string;
+  readonly details: DiagnosisDetails;
 }
 
 type Tests = Partial<Record<DesignName, (failed: Case) => boolean>>;
@@ -38,7 +38,7 @@ const TESTS: Readonly<Record<string, Tests>> = {
     soleVoterSkipsVote: leadsNewTermAlone,
   },
   MayElect: { soleVoterSkipsVote: isSoleVoterWithoutVote, ownVoteNotRecorded: lacksOnlyOwnVote },
-  MayFollow: { largeChange: ({ facts }) => facts.endsWith(TOO_MANY_SERVERS) },
+  MayFollow: { largeChange: ({ details }) => details.isLargeChange === true },
   HasWholeLog: { resumesWithoutUnsent: hasLostOnlyUnsent },
   TermGrows: { soleVoterInMemory: losesUnseenTerm },
   KeepsPromise: { soleVoterInMemory: losesUnseenEntries, losesUncommitted: losesAssumedCommit },
@@ -67,10 +67,10 @@ export function listDesigns(checker: CallChecker, failure: Failure): readonly De
   const continued = findContinuedDesign(failure);
   if (continued !== undefined) return [continued];
 
-  const [, facts] = diagnosisOf(checker, failure);
+  const [, , , , details = {}] = diagnosisOf(checker, failure);
   const { step, guard } = fault;
   const last = step.args.at(-1);
-  const failed = { ...failure, checker, step, facts, value: typeof last === "number" ? last : 0 };
+  const failed = { ...failure, checker, step, details, value: typeof last === "number" ? last : 0 };
   const tests = TESTS[guard.name] ?? {};
   return (Object.keys(tests) as DesignName[]).filter((name) => tests[name]?.(failed));
 }

@@ -268,7 +268,7 @@ function conflictingJointExit(
 }
 
 /** The last fact about a change that only the size of its cluster fails. */
-export const TOO_MANY_SERVERS =
+const TOO_MANY_SERVERS =
   "All quorums meet, but the specification cannot show that for so many servers.";
 
 type ChangeArguments = [command: number, voters: number[], newVoters: number[], middle: number[][]];
@@ -291,7 +291,13 @@ function invalidChange(context: CallContext): Diagnosis {
     return ["IsOneVoterApart", all, "change one voter at a time, or use a joint configuration"];
   }
   if (!server.holds("ChangeMeets", ...(step?.args.slice(1) ?? []))) {
-    return ["MayFollow", `${facts} ${TOO_MANY_SERVERS}`, keepOneSet];
+    return [
+      "MayFollow",
+      `${facts} ${TOO_MANY_SERVERS}`,
+      keepOneSet,
+      undefined,
+      { isLargeChange: true },
+    ];
   }
   if (isJoint) return conflictingJointExit(context, { goesBack: !keepsLastSet(now, next) });
   const early = `${who} has not committed an entry of term ${server.term}.`;

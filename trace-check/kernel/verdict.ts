@@ -77,6 +77,12 @@ export interface NotCertified {
   readonly cause?: RejectionCause;
   /** Whether the behavior explains every line, but no line has anything to compare. */
   readonly showsNothing?: true;
+  /**
+   * Whether only what the certificate adds to the lines may be wrong.
+   *
+   * @internal
+   */
+  readonly lacksWitness?: true;
 }
 
 export type Verdict = Certified | NotCertified;
@@ -87,9 +93,10 @@ export class Rejection extends Error {
   override cause?: RejectionCause;
   isLasting = false;
   showsNothing = false;
+  lacksWitness = false;
 }
 
-type Mark = Partial<Pick<Rejection, "cause" | "isLasting" | "showsNothing">>;
+type Mark = Partial<Pick<Rejection, "cause" | "isLasting" | "showsNothing" | "lacksWitness">>;
 
 /**
  * Marks a rejection that no forgotten message can have caused. It only saves the search another pass

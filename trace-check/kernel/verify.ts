@@ -81,9 +81,13 @@ export class Kernel {
         error instanceof Rejection || error instanceof FormatError
           ? error.message
           : `the certificate is damaged (${error})`;
-      const { cause, isLasting, showsNothing } =
+      const { cause, isLasting, showsNothing, lacksWitness } =
         error instanceof Rejection ? error : new Rejection();
-      const marks = { ...(cause && { cause }), ...(showsNothing && { showsNothing }) };
+      const marks = {
+        ...(cause && { cause }),
+        ...(showsNothing && { showsNothing }),
+        ...(lacksWitness && { lacksWitness }),
+      };
       this.rejection = { isCertified: false, ...this.#place, reason, ...marks };
       this.isLasting = isLasting;
     }

@@ -8,7 +8,7 @@ import { TraceFormatError } from "../../src/trace/error.ts";
 import { findAllowedCause } from "../diagnosis/after-allowed.ts";
 import { findDesign } from "../diagnosis/find-design.ts";
 import type { Basis } from "../read/basis.ts";
-import { noteText } from "../read/files/note.ts";
+import { type Note, noteText } from "../read/files/note.ts";
 import type { Call } from "../read/handlers/call.ts";
 import { asEvents } from "../report/explain/calls/as-events.ts";
 import { explainCall } from "../report/explain/calls/explain-call.ts";
@@ -265,7 +265,16 @@ export class HandlerChecker {
    * @throws TraceFormatError if nothing could be compared
    */
   end(): readonly string[] {
+    return this.listNotes().map(noteText);
+  }
+
+  /**
+   * The same as data.
+   *
+   * @internal
+   */
+  listNotes(): readonly Note[] {
     this.finish();
-    return this.#outcome?.notes.map(noteText) ?? this.#search.listNotes();
+    return this.#outcome?.notes ?? this.#search.listNotes();
   }
 }

@@ -7,7 +7,7 @@ import { diagnosisOf } from "../diagnosis/diagnosis.ts";
 import { listDesigns } from "../diagnosis/find-design.ts";
 import type { DecodedCall } from "../kernel/read/decode.ts";
 import type { Ignored } from "../kernel/read/interpreter.ts";
-import { noteText } from "../read/files/note.ts";
+import type { Note } from "../read/files/note.ts";
 import { gatherNotices } from "../read/files/notices.ts";
 import { atLine, HEADER_LINE } from "../read/files/traces.ts";
 import { type Call, readHandlerHeader } from "../read/handlers/call.ts";
@@ -128,9 +128,9 @@ export class RunningSearch {
   }
 
   /** The notes on how the lines were logged. @throws TraceFormatError if nothing could be compared */
-  listNotes(): readonly string[] {
+  listNotes(): readonly Note[] {
     const notices = gatherNotices([this.#lines, this.#reader]);
-    return notesAtEnd(this.checker.name, this.checker, notices).map(noteText);
+    return notesAtEnd(this.checker.name, this.checker, notices);
   }
 
   #take(call: Call): boolean {

@@ -65,8 +65,6 @@ const EVENTS_PER_BATCH = 100_000;
 const ALLOW_NEEDS_CALLS = "--allow does not apply to step traces";
 const MAPPING_IS_UNUSED = "--read and --mapping apply only to wire traces and handler traces";
 const LATE_START_IS_UNUSED = "--late-start applies only to wire traces and handler traces";
-const TLC_NEEDS_VERIFY =
-  "TLC has not checked the wire traces. For that, add --certificate FILE, and run lockstep verify --engine tlc";
 
 /** An engine that fails on more traces than these is itself broken. */
 const MAX_ENGINE_FAULTS = 3;
@@ -193,11 +191,12 @@ export class Check {
   #noteUnusedOptions(format: ReturnType<typeof formatOf>): void {
     const { allow, read, mapping, from, lateStart } = this.#options;
     if ((format === "steps" || from) && lateStart)
-      this.tally.add({ notes: [LATE_START_IS_UNUSED] });
+      this.tally.add({ notes: [{ kind: "lateStartIsUnused", text: LATE_START_IS_UNUSED }] });
     if ((format === "steps" || from) && (read?.length || mapping))
-      this.tally.add({ notes: [MAPPING_IS_UNUSED] });
+      this.tally.add({ notes: [{ kind: "mappingIsUnused", text: MAPPING_IS_UNUSED }] });
     const hasRule = allow?.some((name) => !ACCEPTABLE_CAUSES.includes(name));
-    if (format === "steps" && hasRule) this.tally.add({ notes: [ALLOW_NEEDS_CALLS] });
+    if (format === "steps" && hasRule)
+      this.tally.add({ notes: [{ kind: "allowIsUnused", text: ALLOW_NEEDS_CALLS }] });
   }
 
   /** Reads the sections of one execution, and checks them or adds them to the batch. */
@@ -262,7 +261,7 @@ export class Check {
     this.#hasFailure ||= outcome.broken !== undefined;
     if ("ready" in outcome) {
       await this.endBatch();
-      if (engine.confirm) this.tally.add({ notes: [TLC_NEEDS_VERIFY] });
+      if (engine.confirm) this.tally.add({ notes: [{ kind: "tlcNeedsVerify" }] });
       const { counts } = outcome.ready;
       const shown = showCounted(outcome.ready, sequel);
       return await this.#report(this.#nameTrace(sections), { ...counts, notes }, shown, part);

@@ -12,6 +12,7 @@ import { WarningCollector } from "../../src/trace/lint-collector.ts";
 import type { LintWarning } from "../../src/trace/lint-warning.ts";
 import { handlerCalls } from "../checks/calls.ts";
 import type { StepLine } from "../read/files/merge.ts";
+import { type Note, noteWords } from "../read/files/note.ts";
 import { type Section, sectionsOf } from "../read/files/sections.ts";
 import { runAsync } from "../read/files/work.ts";
 import { Indexing } from "../read/handlers/indexing.ts";
@@ -57,7 +58,7 @@ class FileLinter {
         : ((await runAsync(mapSections([logged])).catch(addError)) ?? []);
       if (section === undefined) continue;
       const warnings = (await this.#lint(section).catch(addError)) ?? [];
-      this.#warnings.push(...Array.from(section.notices, warningOfNotice), ...warnings);
+      this.#warnings.push(...section.notices.notes.map(warningOfNotice), ...warnings);
     }
   }
 
@@ -116,7 +117,7 @@ class FileLinter {
   }
 }
 
-/** A notice begins with its location, which a finding has in fields of its own. */
-function warningOfNotice(notice: string): LintWarning {
-  return { ...NONSTANDARD_FORM, problem: notice.replace(/^.*?: /s, ""), remedy: REMEDY };
+/** A finding has its location in fields of its own. */
+function warningOfNotice(notice: Note): LintWarning {
+  return { ...NONSTANDARD_FORM, problem: noteWords(notice), remedy: REMEDY };
 }

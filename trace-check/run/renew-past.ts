@@ -5,20 +5,10 @@
  */
 import { checkRules } from "../checks/checks.ts";
 import type { Certificate } from "../kernel/certificate.ts";
-import { NO_WITNESS } from "../kernel/missing/assumed.ts";
-import { LACKS_ENTRY } from "../kernel/missing/losses.ts";
-import type { Verdict } from "../kernel/verdict.ts";
 import { openExecution } from "../read/execution.ts";
 import type { Section } from "../read/files/sections.ts";
 import { runAsync } from "../read/files/work.ts";
 import { EFFORT } from "../survey/effort.ts";
-
-const RENEWABLE: readonly string[] = [...Object.values(NO_WITNESS), LACKS_ENTRY];
-
-/** Whether the kernel may have rejected only what the certificate adds to the lines. */
-export function lacksOnlyWitness(verdict: Verdict): boolean {
-  return !verdict.isCertified && RENEWABLE.includes(verdict.reason);
-}
 
 /** Undefined if no possible past is found. @param sections as the stored certificate reads them */
 export async function renewPast(sections: readonly Section[]): Promise<Certificate | undefined> {

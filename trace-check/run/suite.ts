@@ -42,7 +42,11 @@ function suspectSetUp(result: CheckResult): CheckResult {
   const malformed = result.malformed.map((it) =>
     it.kind === "lateStart" ? { ...it, remedy: `${MARK_SET_UP}. ${it.remedy}` } : it,
   );
-  return { ...result, malformed, notes: [adviseSetUp(count, total), ...result.notes] };
+  return {
+    ...result,
+    malformed,
+    notes: [{ kind: "setUp", text: adviseSetUp(count, total) }, ...result.notes],
+  };
 }
 
 /** A quiet trace is a fault of the input only if the run has nothing else. */
@@ -83,10 +87,16 @@ function applyExpectations(
     const entry = row.accepted ? null : writeEntry(row, open);
     return entry === null ? row : { ...row, entry };
   });
+  // Each names its own line of the file, so none stands for another.
+  const remarks = reviewEntries(expectations ?? [], { rows, paths }).map((text) => ({
+    kind: "expectation",
+    subject: text,
+    text,
+  }));
   return {
     ...result,
     rows,
-    notes: [...reviewEntries(expectations ?? [], { rows, paths }), ...result.notes],
+    notes: [...remarks, ...result.notes],
     ...(expectations && { expectations: entries.map(({ entry }) => entry) }),
   };
 }

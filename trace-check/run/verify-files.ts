@@ -29,7 +29,7 @@ import {
 import type { Engine } from "../search/steps/engine.ts";
 import { KernelRun } from "../search/tlc/kernel-run.ts";
 import { executionKey } from "./executions.ts";
-import { lacksOnlyWitness, renewPast } from "./renew-past.ts";
+import { renewPast } from "./renew-past.ts";
 import { applyRules } from "./verify-rules.ts";
 
 /** The kernel's verdict on one execution. */
@@ -243,7 +243,8 @@ async function bestVerdict(
     const verdict = await verify(execution, certificate, run);
     const renewed =
       mayRenew &&
-      lacksOnlyWitness(verdict) &&
+      !verdict.isCertified &&
+      verdict.lacksWitness &&
       (await renewPast(await mapBy(certificate, sections)));
     if (renewed)
       return {
@@ -251,7 +252,9 @@ async function bestVerdict(
         isRenewed: true,
       };
     if (!verdict.isCertified) {
-      if (verdict.line >= best.line) best = verdict;
+      // The mark is of no use in a report.
+      const { lacksWitness: _, ...rejection } = verdict;
+      if (verdict.line >= best.line) best = rejection;
       continue;
     }
     if (!IS_SPEC_PROVED) return rejectAtHeader(sections, SPEC_IS_UNPROVED);

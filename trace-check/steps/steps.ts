@@ -145,9 +145,11 @@ export async function loadSteps(sections: readonly Section[]): Promise<LoadedSte
   const divergingStep = checkLoadedTrace(trace).divergence?.event;
   const origin = divergingStep === undefined ? undefined : origins[divergingStep];
   const mistake = origin === undefined ? null : mistakeAt(loaded, origin);
-  notes.push(
-    `${head.name}: events that are several steps of the spec were taken apart. One event for each step is checked faster (spec/TRACE.md, The actions)`,
-  );
+  notes.push({
+    kind: "splitSteps",
+    place: head.name,
+    text: "events that are several steps of the spec were taken apart. One event for each step is checked faster (spec/TRACE.md, The actions)",
+  });
   // Every position in `trace` has an origin. The 0 only satisfies the type.
   return { ...loaded, trace, mistake, locationOf: (at) => loaded.locationOf(origins[at] ?? 0) };
 }

@@ -2,6 +2,8 @@
  * An initial state is written by hand, before the Raft runs. If its lastApplied contradicts the
  * server's next line, the logger has slipped, and the Raft must not be accused.
  */
+
+import type { Note } from "../read/files/note.ts";
 import type { Call, LoggedEntry } from "../read/handlers/call.ts";
 import { carries, maySkip } from "../read/handlers/entries.ts";
 import type { Indexing } from "../read/handlers/indexing.ts";
@@ -24,7 +26,7 @@ function goesBack(initial: Call, next: Call): boolean {
 export class InitialSlips implements Unknown {
   readonly doubts: Doubted = ["appliedOrder"];
   /** One for each lastApplied that goes back. */
-  readonly notes: string[] = [];
+  readonly notes: Note[] = [];
   /** The servers whose first commands do not follow their initial lastApplied. */
   readonly #questions = new Map<string, Question>();
   /** The initial states whose servers have had no call yet. */
@@ -44,9 +46,11 @@ export class InitialSlips implements Unknown {
 
     const problem = `it is ${initial.state.lastApplied} in the initial state of ${call.server}, and line ${call.line} contradicts that`;
     if (goesBack(initial, call))
-      this.notes.push(
-        `${initial.file}:${initial.line}: lastApplied: ${problem}. ${QUESTIONS.wrongInitialApplied.next}`,
-      );
+      this.notes.push({
+        kind: "wrongInitialApplied",
+        place: `${initial.file}:${initial.line}`,
+        text: `lastApplied: ${problem}. ${QUESTIONS.wrongInitialApplied.next}`,
+      });
     if (appliesElsewhere(indexing.fromOne(initial), indexing.fromOne(call))) {
       const parts = { cause: "wrongInitialApplied", field: "state.lastApplied", problem } as const;
       this.#questions.set(call.server, new Question(initial, parts));

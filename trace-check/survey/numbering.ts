@@ -9,6 +9,7 @@ import type { DecodedCall, DecodedMessage } from "../kernel/read/decode.ts";
 import { isObject, toList } from "../kernel/read/json.ts";
 import type { Mapping } from "../kernel/read/mapping.ts";
 import type { Rule } from "../kernel/read/notation.ts";
+import { type Note, noteQuestion } from "../read/files/note.ts";
 import type { FileLocation } from "../read/files/traces.ts";
 import { finished, type Work } from "../read/files/work.ts";
 import type { AppliedValue, HandlerHeader } from "../read/handlers/call.ts";
@@ -231,11 +232,17 @@ export class Numbering {
   }
 
   /** A pass names its numbering under `assumed`. */
-  listNotes(isCertified: boolean): readonly string[] {
+  listNotes(isCertified: boolean): readonly Note[] {
     if (isCertified) return [];
     const isAssumed = this.settled.fromZero && this.#header.firstIndex === undefined;
-    const note = `${this.#stored?.file}: its indexes fit the stored entries only if they count from 0, and were read in that way`;
-    return isAssumed ? [note] : [this.#askAboutHeader()?.message ?? []].flat();
+    const note = {
+      kind: "storedFromZero",
+      place: `${this.#stored?.file}`,
+      text: "its indexes fit the stored entries only if they count from 0, and were read in that way",
+    };
+    if (isAssumed) return [note];
+    const question = this.#askAboutHeader();
+    return question ? [noteQuestion(question)] : [];
   }
 
   /** Null unless all empty logs contradict the header. */

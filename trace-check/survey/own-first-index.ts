@@ -5,6 +5,7 @@
 import { escapeName } from "../kernel/read/notation.ts";
 import type { Execution } from "../read/execution.ts";
 import { fieldsOf } from "../read/files/fields.ts";
+import type { Note } from "../read/files/note.ts";
 import type { Section } from "../read/files/sections.ts";
 import type { Work } from "../read/files/work.ts";
 import { normalizeName } from "../read/lenient/spelling.ts";
@@ -13,7 +14,7 @@ import { surveyLines } from "./lines.ts";
 interface OwnField {
   /** The settings that ignore it. A certificate has them, so `verify` reads the trace alike. */
   readonly read: readonly string[];
-  readonly note: string;
+  readonly note: Note;
 }
 
 /** Null unless the trace contradicts the `firstIndex` of its header. */
@@ -34,6 +35,10 @@ export function* findOwnFirstIndex(
   const reason = headersDiffer ? "it differs between the files" : "the empty logs contradict it";
   return {
     read: names.map((name) => `header.ignore=${escapeName(name)}`),
-    note: `${logged[0]?.file}: the header's ${names[0]} is ignored, because ${reason}`,
+    note: {
+      kind: "ignoredFirstIndex",
+      place: `${logged[0]?.file}`,
+      text: `the header's ${names[0]} is ignored, because ${reason}`,
+    },
   };
 }

@@ -23,6 +23,8 @@ export interface BrokenPreVote {
   readonly rule: PreVoteRule;
   /** What the server did, as a sentence without its full stop. */
   readonly text: string;
+  /** Whether the server has gone to a higher term at the pre-vote. */
+  readonly raisesTerm?: true;
 }
 
 /** What a simulator knows of a call, and no line shows. */
@@ -206,7 +208,7 @@ function findChange(voter: Voter, { server, state }: Call, { peer }: Request) {
 
   if (term > Math.max(voter.term, voter.heardTerm)) {
     const text = `${server} goes from term ${voter.term} to term ${term} at a pre-vote of ${peer}`;
-    return [{ rule: "HandleQuestion", text } as const];
+    return [{ rule: "HandleQuestion", text, raisesTerm: true } as const];
   }
   const hasChanged = voter.vote !== undefined && vote !== undefined && vote !== voter.vote;
   if (term !== voter.term || !hasChanged) return NONE;

@@ -1,5 +1,5 @@
 /** `lockstep check --certificate FILE`. */
-import type { CheckResult } from "../../../trace-check/index.ts";
+import type { CheckResult, Note } from "../../../trace-check/index.ts";
 import { counted } from "../progress.ts";
 import type { ReportFiles } from "../report-files.ts";
 
@@ -25,10 +25,11 @@ export function certificateWriter(file: string | null, files: ReportFiles) {
       writePiece(piece);
     },
     /** The verdict shows why a trace that is not certified is missing. A note must say the rest. */
-    notesOn({ certifiedTraces }: CheckResult): readonly string[] {
+    notesOn({ certifiedTraces }: CheckResult): readonly Note[] {
       if (certifiedTraces === written) return [];
       const traces = counted(certifiedTraces - written, "trace");
-      return [`${file} has nothing for ${traces} of steps: such a trace is its own certificate`];
+      const text = `${file} has nothing for ${traces} of steps: such a trace is its own certificate`;
+      return [{ kind: "ownCertificate", text }];
     },
   };
 }

@@ -11,6 +11,7 @@ import {
   lintFile,
   listTraces,
   notesOf,
+  noteText,
   PLAIN,
   printable,
   proposalText,
@@ -315,7 +316,7 @@ async function show(report: string, explorer: string | null, io: CommandIo): Pro
 async function lint(options: CheckArguments, io: CommandIo): Promise<ExitCode> {
   const reports: LintReport[] = [];
   const { files, malformed: faults, notes } = await filesOf(options.paths, options);
-  for (const note of notes) io.stderr(`${note}\n`);
+  for (const note of notes) io.stderr(`${noteText(note)}\n`);
   for (const file of files) reports.push(await lintFile(file));
   if (options.format === "json") {
     io.stdout(jsonText({ lint: reports, malformed: faults }));

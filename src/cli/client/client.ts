@@ -1,8 +1,8 @@
 /** `lockstep client`: reads and changes the key-value store of a cluster. */
 
 import { dirname } from "node:path";
+import { StoreIsFull } from "../../server/client/client-error.ts";
 import { ClientError, StoreClient } from "../../server/client/index.ts";
-import { STORE_IS_FULL } from "../../server/codec/client.ts";
 import { NoProgress } from "../../server/members/carry-out.ts";
 import { MembersError } from "../../server/members/types.ts";
 import type { ServerStatus } from "../../server/running-server.ts";
@@ -85,7 +85,10 @@ export const clientCommand: Command = {
     const client = connect(parsed);
     const { hasDeadline, timeoutMilliseconds } = parsed;
     const deadline = hasDeadline
-      ? setTimeout(() => client.close(), timeoutMilliseconds + GRACE_MILLISECONDS)
+      ? setTimeout(
+          () => client.closeBecause(`no result within ${timeoutMilliseconds} ms`),
+          timeoutMilliseconds + GRACE_MILLISECONDS,
+        )
       : undefined;
     try {
       return await act(client, parsed, io);
@@ -95,18 +98,13 @@ export const clientCommand: Command = {
       if (error instanceof MembersError) throw badInput(`${error.message}.`);
       if (error instanceof SettingError) throw badInput(error.message);
       if (!(error instanceof ClientError)) throw error;
-      // Only the deadline above closes the client early, so the user sees a timeout. The
-      // replaced words must be those of src/server/client/connections.ts.
+      // Only the deadline above closes the client early.
       const doubt =
         error.code === "closed" && error.mayHaveBeenExecuted ? ": it may have been executed" : "";
-      const message = error.message.replace(
-        "the client was closed",
-        `no result within ${timeoutMilliseconds} ms${doubt}`,
-      );
-      const isBadInput = error.code === "refused" && !error.reason.startsWith(STORE_IS_FULL);
+      const isBadInput = error.code === "refused" && !(error instanceof StoreIsFull);
       throw new CommandError(
         isBadInput ? EXIT.badInput : EXIT.environment,
-        `${message}.${error.mayHaveBeenExecuted ? "" : adviceAfterFailure(parsed.action)}`,
+        `${error.message}${doubt}.${error.mayHaveBeenExecuted ? "" : adviceAfterFailure(parsed.action)}`,
       );
     } finally {
       clearTimeout(deadline);

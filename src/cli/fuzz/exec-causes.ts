@@ -1,5 +1,5 @@
 /** `lockstep fuzz --exec --keep-going`: the search, its rows and their files. */
-import type { AdapterTarget } from "../../fuzz/targets/adapter/search/campaign.ts";
+import type { AdapterTarget, FuzzReport } from "../../fuzz/targets/adapter/search/campaign.ts";
 import { describeQuestion } from "../../fuzz/targets/adapter/search/cause-rows.ts";
 import { groupFailures, SkippingTarget } from "../../fuzz/targets/adapter/search/keep-going.ts";
 import type { RunSummary } from "../../fuzz/targets/adapter/search/runner.ts";
@@ -56,8 +56,9 @@ export async function listAdapterCauses(
         describeQuestion(text, count, replayOf(null, runs)),
       ),
     ];
+    const whole: FuzzReport = { ...report, notes: [...report.notes, ...search.notes], causes };
     return {
-      report: { ...report, notes: [...report.notes, ...search.notes], causes },
+      report: whole,
       failures,
       limited,
     };

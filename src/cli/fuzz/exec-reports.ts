@@ -6,6 +6,7 @@ import type { FuzzReport } from "../../fuzz/targets/adapter/search/campaign.ts";
 import { isAccepted, NONE_TRIED } from "../../fuzz/targets/adapter/search/certified-runs.ts";
 import { gapLines, reachLines } from "../../fuzz/targets/adapter/search/reach.ts";
 import { formatRequests } from "../../fuzz/targets/adapter/world/checks/request-counts.ts";
+import { RUN_NOTES } from "../../fuzz/targets/adapter/world/run-note.ts";
 import { verdictWord } from "../io.ts";
 import { counted } from "../progress.ts";
 import { describeTable } from "./cause-reports.ts";
@@ -126,21 +127,21 @@ export function coverageLines(
     ...(isVerbose ? listCounts("faults", faultCounts) : []),
     ...(isVerbose ? listCounts("done", formatRequests(report.requests ?? {})) : []),
     ...(reach === undefined ? [] : describeReach(reach, { isBrief: !isVerbose })),
-    ...(isVerbose ? notes : shortenNotes(notes)).map((note) => `note     ${note}`),
+    ...(isVerbose ? notes : shortenNotes(report)).map((note) => `note     ${note}`),
     ...allowedLines(report.allowed),
   ];
 }
 
-/** A safe difference from the paper begins with its name and its count. */
-const DIFFERENCE = /^(\w+), [\d,]+ times?: /;
 const MAX_DIFFERENCES = 2;
 
 /** Many safe differences get one note together. */
-function shortenNotes(notes: readonly string[]): readonly string[] {
-  const names = notes.flatMap((note) => DIFFERENCE.exec(note)?.[1] ?? []);
-  if (names.length <= MAX_DIFFERENCES) return notes;
+function shortenNotes({ notes, [RUN_NOTES]: ofRuns = [] }: FuzzReport): readonly string[] {
+  const differences = ofRuns.filter(({ isDifference }) => isDifference);
+  if (differences.length <= MAX_DIFFERENCES) return notes;
+  const names = differences.map(({ kind }) => kind);
+  const joined = new Set(differences.map(({ text }) => text));
   return [
-    ...notes.filter((note) => !DIFFERENCE.test(note)),
+    ...notes.filter((note) => !joined.has(note)),
     `this Raft differs safely from the paper: ${names.join(", ")}. --verbose explains that`,
   ];
 }

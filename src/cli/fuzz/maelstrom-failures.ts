@@ -1,6 +1,6 @@
 /** The failures of runs of nodes, in words. */
 
-import type { ReportedFailure } from "../../../trace-check/index.ts";
+import { type ReportedFailure, replaceSection } from "../../../trace-check/index.ts";
 import type { CheckedRun } from "../../fuzz/maelstrom/campaign.ts";
 import { nameAfterWords } from "../../fuzz/moves/report.ts";
 import { keepWhole } from "../../support/keep-whole.ts";
@@ -20,12 +20,6 @@ interface FailedRuns {
 }
 
 export const CHECKERS = ["messages", "answers", "progress"] as const;
-
-/**
- * The section "or logged" of a failure, as trace-check/report/formats lays it out. The user has written
- * no logger, so `otherCauses` takes its place.
- */
-const ADVICE_FOR_LOGGERS = /^ {2}or logged .*(?:\n {13}.*)*/m;
 
 /** What a node did, with the end of its standard error. */
 export function nodeFaultText(fault: NonNullable<CheckedRun["nodeFault"]>): string {
@@ -77,7 +71,8 @@ function* listViolations(run: CheckedRun, result: FailedRuns): Iterable<Reported
     const { title, text: fullText, line } = messages.failure;
     const report = isVerbose ? fullText : (messages.shortText ?? fullText);
     const text = [
-      report.replace(ADVICE_FOR_LOGGERS, () => otherCauses(run, lab !== null)).trimEnd(),
+      // The user has written no logger.
+      replaceSection(report, "or logged", () => otherCauses(run, lab !== null)).trimEnd(),
       `timeline  ${check.messages} --open`,
     ].join("\n");
     yield { kind: messages.rule ?? "messages", title, file: traceFile, line, text };

@@ -10,6 +10,7 @@ import { ChildAdapter, type ChildOptions } from "../../fuzz/targets/adapter/prot
 import { AdapterError } from "../../fuzz/targets/adapter/protocol/protocol.ts";
 import { connectAdapter } from "../../fuzz/targets/adapter/search/campaign.ts";
 import { adapterRunner, type RunnerOptions } from "../../fuzz/targets/adapter/search/runner.ts";
+import { RunQuestion } from "../../fuzz/targets/adapter/world/checks/checked-trace.ts";
 import type { Subject } from "../../fuzz/targets/adapter/world/world.ts";
 import { type CoreRunSettings, coreRunner } from "../../fuzz/targets/core/core-runner.ts";
 import type { ServerSettings } from "../../fuzz/targets/whole-servers/target.ts";
@@ -69,9 +70,12 @@ async function replyTo(plan: never): Promise<Reply<unknown>> {
     runner ??= await openRunner(job);
     return { result: await runner(plan) };
   } catch (error) {
-    if (error instanceof AdapterError) return { error: markedMessageOf(error), isOfUser: true };
+    if (error instanceof AdapterError) {
+      const kind = error instanceof RunQuestion ? "question" : "error";
+      return { error: markedMessageOf(error), kind };
+    }
     const stack = error instanceof Error ? error.stack : undefined;
-    return { error: stack || `${error}`, isOfUser: false };
+    return { error: stack || `${error}`, kind: "bug" };
   }
 }
 

@@ -12,11 +12,15 @@ import { leftOutText, type Solution } from "./submissions.ts";
 import type { User } from "./user.ts";
 
 const MAX_MESSAGE_LENGTH = 2000;
-/** `withFileNotes` recognizes such a failure by these words. */
-const NOT_STARTED = "The program does not start";
 
 /** After these failures the process is gone, and each further test might cost a timeout. */
 const ENDS_STAGE = ["NeverHangs", "NeverExits"];
+
+/** A result before the notes on the student's files are added. */
+export interface RawResult extends LabResult {
+  /** A program that does not start, or that throws, may need a file that was left out. */
+  readonly mayLackFile?: boolean;
+}
 
 export interface Grading {
   readonly tests: readonly LabTest[];
@@ -39,11 +43,11 @@ export async function resultsOf(
   language: Language,
   grading: Grading,
   io: CommandIo,
-  onProgress: (results: readonly LabResult[]) => void,
-): Promise<readonly LabResult[]> {
+  onProgress: (results: readonly RawResult[]) => void,
+): Promise<readonly RawResult[]> {
   const { tests, strict, seconds, user } = grading;
   const options = { folder, language, strict, seconds, user, exec: undefined };
-  const results = new Map<LabTest, LabResult>();
+  const results = new Map<LabTest, RawResult>();
   const soFar = () => tests.map((test) => results.get(test) ?? resultOf(test, "not run", ""));
   onProgress(soFar());
   for (const stage of new Set(tests.map((each) => each.stage))) {
@@ -55,7 +59,8 @@ export async function resultsOf(
         const limited = withDeadline(program, grading.stageSeconds);
         for (const test of ofStage) {
           const { property, message } = await outcomeOf(test, limited, language, grading);
-          results.set(test, resultOf(test, property === null ? "passed" : "failed", message));
+          const result = resultOf(test, property === null ? "passed" : "failed", message);
+          results.set(test, { ...result, mayLackFile: property === "NeverThrows" });
           onProgress(soFar());
           if (ENDS_STAGE.includes(property ?? "")) return;
         }
@@ -67,7 +72,7 @@ export async function resultsOf(
       // The name of the temporary folder would make two runs differ.
       const message = (error as CommandError).message.replaceAll(folder, ".");
       // Code that has never started is not tried again for each stage.
-      if (!hasStarted && results.size === 0) return withoutProgram(tests, notStarted(message));
+      if (!hasStarted && results.size === 0) return notStarted(tests, message);
       const stopped = ofStage.find((test) => !results.has(test));
       if (stopped !== undefined) results.set(stopped, resultOf(stopped, "failed", message));
     }
@@ -85,14 +90,16 @@ export function withoutProgram(tests: readonly LabTest[], cause: string): readon
 }
 
 /** Adds to a failure which files were missing or left out, where that may be its cause. */
-export function withFileNotes(result: LabResult, solution: Solution): LabResult {
+export function withFileNotes(
+  { mayLackFile, ...result }: RawResult,
+  solution: Solution,
+): LabResult {
   const { language, files } = solution;
   if (result.status !== "failed") return result;
   const raft = LANGUAGES[language].file;
   const service = `service${extname(raft)}`;
-  const [cause = "", ...details] = result.message.split("\n");
-  // A program that does not start, or that throws, may need a file that was left out.
-  if (cause.startsWith(NOT_STARTED) || cause.startsWith("NeverThrows")) {
+  if (mayLackFile) {
+    const [cause = "", ...details] = result.message.split("\n");
     const note = leftOutText(solution);
     if (note === null) return result;
     return { ...result, message: [cause, note, ...details].join("\n") };
@@ -102,9 +109,11 @@ export function withFileNotes(result: LabResult, solution: Solution): LabResult 
 }
 
 /** A compiler's last line says most, and a table of grades shows only the start of a cause. */
-function notStarted(message: string): string {
+function notStarted(tests: readonly LabTest[], message: string): readonly RawResult[] {
   const last = /^\s*\| (.*)$/.exec(message.split("\n").at(-1) ?? "")?.[1];
-  return last === undefined ? message : `${NOT_STARTED}: ${last}\n${message}`;
+  if (last === undefined) return withoutProgram(tests, message);
+  const cause = `The program does not start: ${last}\n${message}`;
+  return withoutProgram(tests, cause).map((result) => ({ ...result, mayLackFile: true }));
 }
 
 function resultOf({ stage, name }: LabTest, status: LabResult["status"], text: string): LabResult {

@@ -20,7 +20,13 @@ import { parseWords } from "../option-table.ts";
 import { requireNonEmpty } from "../options.ts";
 import { cannotWrite, outFolder, writeOut } from "../out-folder.ts";
 import { tuneV8 } from "../tune-v8.ts";
-import { type Grading, resultsOf, withFileNotes, withoutProgram } from "./grade-one.ts";
+import {
+  type Grading,
+  type RawResult,
+  resultsOf,
+  withFileNotes,
+  withoutProgram,
+} from "./grade-one.ts";
 import { GRADING_OPTIONS, parseGrading } from "./grading-options.ts";
 import { isZip } from "./handed-in.ts";
 import { linkPackages } from "./packages.ts";
@@ -162,7 +168,7 @@ class Grader {
     if ("problem" in submission) return withoutProgram(this.#grading.tests, submission.problem);
     const { language, files } = submission;
     await this.#requireTools(language);
-    const noted = (results: readonly LabResult[]) =>
+    const noted = (results: readonly RawResult[]) =>
       results.map((result) => withFileNotes(result, submission));
     const results = await this.#inSkeleton(language, files, (folder) =>
       resultsOf(folder, LANGUAGES[language], this.#grading, this.#studentIo, (it) =>

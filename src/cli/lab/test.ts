@@ -3,6 +3,7 @@
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import type { Counterexample } from "../../fuzz/targets/adapter/counterexample/counterexample.ts";
+import type { RunNote } from "../../fuzz/targets/adapter/world/run-note.ts";
 import { keepWhole } from "../../support/keep-whole.ts";
 import { type LabResult, labJunit } from "../../teach/lab/junit.ts";
 import { type LabTest, type Program, replayOf } from "../../teach/lab/tests.ts";
@@ -40,9 +41,9 @@ export async function testLab(options: TestOptions, io: CommandIo): Promise<Exit
     }),
   );
   const say = (text: string) => options.json || junit === "-" || io.stdout(text);
-  const kinds = new Set<unknown>();
-  // The kind of a note is its text up to the first comma. This also adds the kind to the set.
-  const isNewKind = (note: string) => kinds.size < kinds.add(note.split(",")[0]).size;
+  const kinds = new Set<string>();
+  // This also adds the kind to the set.
+  const isNewKind = ({ kind }: RunNote) => kinds.size < kinds.add(kind).size;
   // A grader finds the results so far, also if the program does not start or the run is killed.
   const writeJunit = () =>
     junit === undefined ||
@@ -74,7 +75,7 @@ export async function testLab(options: TestOptions, io: CommandIo): Promise<Exit
         message,
       };
       writeJunit();
-      const noteLines = notes.filter(isNewKind).map((note) => `    note: ${note}\n`);
+      const noteLines = notes.filter(isNewKind).map(({ text }) => `    note: ${text}\n`);
       say(`  ${mark(io, !counterexample)} ${name}\n${noteLines.join("")}`);
       if (counterexample !== undefined) return { counterexample, message };
       showStage(tests[at + 1]?.stage);

@@ -76,7 +76,7 @@ function customResultText({ configuration, model }: CustomModel, verdict: Custom
     return `nothing is violated in ${counted(model.simulate.behaviours, "random behavior")}`;
   }
   if (verdict.violated === "Deadlock") return "deadlock";
-  return resultText(verdict, `one of ${configuration.properties.join(", ")}`);
+  return resultText(verdict, { unnamed: `one of ${configuration.properties.join(", ")}` });
 }
 
 /** The problems that the first line does not already show. */

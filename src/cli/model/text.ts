@@ -15,8 +15,6 @@ import { mark, styled } from "../io.ts";
 import { counted, duration, progressReporter, table, withCommas } from "../progress.ts";
 import { adviseOnViolation } from "./early-signs.ts";
 
-export const EVERY_PROPERTY_HOLDS = "every property holds";
-
 /** The text of `--list`. Below each model stands what it shows. */
 export function listing(models: readonly Model[]): string {
   const entries = models.map(({ name, size, expected, distinctStates, shows }) => {
@@ -83,11 +81,12 @@ export function verdictText(
   verdict: ModelVerdict & Partial<CompiledVerdict>,
   isOnly: boolean,
   io: CommandIo,
+  { lacksSome = false } = {},
 ): string {
   const counts = countsText(verdict);
   const depth = verdict.depth === null ? "" : `, depth ${verdict.depth}`;
   const lines = [
-    `${mark(io, verdict.ok)} ${model.name}: ${resultText(verdict)}${counts}${depth}, ${duration(verdict.seconds)}`,
+    `${mark(io, verdict.ok)} ${model.name}: ${resultText(verdict, lacksSome ? { passText: "the other properties hold" } : {})}${counts}${depth}, ${duration(verdict.seconds)}`,
   ];
   for (const problem of verdict.problems) lines.push(`  ${styled(io, "red", problem)}`);
   if (verdict.countsDiffer && !verdict.ignoresSpec)
@@ -143,7 +142,7 @@ export function resultText(
     problems,
     neverTaken,
   }: ModelVerdict,
-  unnamed = "a property",
+  { unnamed = "a property", passText = "every property holds" } = {},
 ): string {
   if (result === "error") return "not checked";
   if (ignoresSpec) return "a part of the spec was not checked";
@@ -157,7 +156,7 @@ export function resultText(
     if (warnings.length > 0) return "no violation was found, but see the warning";
     // Deadlock is checked by default, so it does not count as a property that the user has named.
     return checked.some((name) => name !== "Deadlock")
-      ? EVERY_PROPERTY_HOLDS
+      ? passText
       : "no error, but the configuration names no property";
   }
   if (countsDiffer) return `the number of states has changed, and ${violated} is still violated`;

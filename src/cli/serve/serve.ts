@@ -9,6 +9,7 @@ import { KeyValueMachine } from "../../server/state-machine.ts";
 import { blockingFiles } from "../../server/storage/node-files.ts";
 import { LogDamage } from "../../server/storage/storage.ts";
 import { TraceNotResumable } from "../../server/trace/trace-file.ts";
+import { codeOf } from "../../support/system-error.ts";
 import { type Command, CommandError, type CommandIo, EXIT, type ExitCode } from "../command.ts";
 import type { Help } from "../help.ts";
 import { jsonText } from "../io.ts";
@@ -91,12 +92,17 @@ async function start(settings: ServeSettings, log: Log): Promise<NodeServer> {
   }
 }
 
-function failureText({ message }: Error): string {
-  const isFull = message.includes("ENOSPC");
+const DISK_ERRORS = ["EIO", "EROFS", "EDQUOT", "EFBIG"];
+
+function failureText(failure: Error): string {
+  const { message } = failure;
+  // A state machine's own write may be the cause.
+  const code = codeOf(failure) || codeOf(failure.cause);
+  const isFull = code === "ENOSPC";
   const advice = isFull
     ? "Make room on the disk and start it again"
     : "Check the disk, then start it again";
-  const isDisk = isFull || /\bE(IO|ROFS|DQUOT|FBIG)\b/.test(message);
+  const isDisk = isFull || DISK_ERRORS.includes(code);
   const known = "all that it has acknowledged is on the disk";
   return isDisk ? `${message}: ${known}. ${advice}.` : message;
 }

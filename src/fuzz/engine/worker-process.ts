@@ -7,9 +7,12 @@ import type { Runner } from "./target.ts";
 /** A message to a worker. The job comes first. */
 export type WorkerMessage<Job, Plan> = { readonly job: Job } | { readonly plan: Plan };
 
-/** An error loses its class on its way, so a flag says whether the user's program has caused it. */
+/** An error loses its class on its way, so it has a kind. */
 export type Reply<Result> =
-  { readonly result: Result } | { readonly error: string; readonly isOfUser: boolean };
+  { readonly result: Result } | { readonly error: string; readonly kind: UserErrorKind | "bug" };
+
+/** What the user's program has caused: an error, or a run that has no verdict. */
+export type UserErrorKind = "error" | "question";
 
 export interface WorkerOptions {
   /** The arguments of Node that start the worker's program. */
@@ -18,7 +21,7 @@ export interface WorkerOptions {
   readonly job: unknown;
   /** Whether Lockstep must outlive the worker, which may still write files. */
   readonly writesFiles: boolean;
-  makeUserError(message: string): Error;
+  makeUserError(message: string, kind: UserErrorKind): Error;
 }
 
 export class WorkerProcess<Plan, Result> {
@@ -44,7 +47,8 @@ export class WorkerProcess<Plan, Result> {
     });
     this.#child.on("message", (reply: Reply<Result>) => {
       if ("result" in reply) this.#waiting?.resolve(reply.result);
-      else this.#fail(reply.isOfUser ? makeUserError(reply.error) : new Error(reply.error));
+      else if (reply.kind === "bug") this.#fail(new Error(reply.error));
+      else this.#fail(makeUserError(reply.error, reply.kind));
     });
     const failWorker = (how: string) =>
       this.#fail(new EnvironmentError(`A worker process ${how}. Try fewer with --workers.`));

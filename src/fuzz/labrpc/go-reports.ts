@@ -3,6 +3,7 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import type { CheckedRun } from "../maelstrom/campaign.ts";
 import { HOST_FOLDER } from "./build.ts";
+import { describeStuck } from "./lab-service.ts";
 
 /** With this GORACE, a race goes to a file in the node's folder, and the run goes on. */
 export const RACE_OPTIONS = "log_path=race atexit_sleep_ms=0";
@@ -31,7 +32,7 @@ export function withGoReports(run: CheckedRun, folder: string): CheckedRun {
   if (nodeFault !== null) return run;
   const [race = null] = servers.flatMap((server) => readRaces(server, run.folder, folder));
   const stuck = servers
-    .filter((server) => progress.explanation.includes(`GetState of ${server} `))
+    .filter((server) => progress.explanation.includes(describeStuck(server)))
     .map((server) => join(run.folder, `${server}.stderr.log`))
     .slice(0, 1)
     .map((file) => `${waitsIn(readFileSync(file, "utf8"), folder)}\nThe stacks are in ${file}`);

@@ -149,9 +149,7 @@ export class LabService implements Service {
       },
       details: () => [
         `The last applied indexes are ${this.#names.map((server) => `${this.#contract.reachedBy(server)} at ${server}`).join(", ")}`,
-        ...all.flatMap(({ server, isStuck }) =>
-          isStuck ? `GetState of ${server} does not return` : [],
-        ),
+        ...all.flatMap(({ server, isStuck }) => (isStuck ? describeStuck(server) : [])),
       ],
     };
   }
@@ -301,4 +299,9 @@ export class LabService implements Service {
     const answer = { ...body, in_reply_to: request?.body.msg_id };
     events.onLine(JSON.stringify({ src: server, dest: request?.src, body: answer }));
   }
+}
+
+/** What a report on a lack of progress says of a server whose GetState hangs. */
+export function describeStuck(server: string): string {
+  return `GetState of ${server} does not return`;
 }

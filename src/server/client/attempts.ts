@@ -1,13 +1,18 @@
+import type { RejectionCode } from "../codec/client.ts";
 import { isFinal, type RequestKind } from "../codec/index.ts";
-import { NO_SESSIONS } from "../session-commands.ts";
 import { within } from "./abort.ts";
-import { ClientError, failure, maybeExecuted } from "./client-error.ts";
+import { ClientError, failure, maybeExecuted, StoreIsFull } from "./client-error.ts";
 import type { Executed } from "./client-options.ts";
-import { CLOSED, type Connections } from "./connections.ts";
+import type { Connections } from "./connections.ts";
 import { type Fault, Faults } from "./faults.ts";
 import type { KnownServers } from "./known-servers.ts";
 import { pauseBeforeRetry } from "./retry-pause.ts";
 import { type Answer, ServerConnection } from "./server-connection.ts";
+
+interface Rejection {
+  readonly reason: string;
+  readonly code?: RejectionCode;
+}
 
 /** What all requests of a client share. */
 export interface Routes {
@@ -98,7 +103,8 @@ export class Attempts {
     const { connections, timeoutMilliseconds } = this.#routes;
     const { deadline, isAborted } = this.#progress;
     if (isAborted) throw failure("aborted", "the request was aborted", this.#mayHaveRun);
-    if (connections.isClosed) throw new ClientError("closed", CLOSED, this.#mayHaveRun);
+    if (connections.whyClosed !== null)
+      throw new ClientError("closed", connections.whyClosed, this.#mayHaveRun);
 
     const least = Math.min(MIN_ATTEMPT_MILLISECONDS, timeoutMilliseconds / 4);
     if (deadline - performance.now() >= least) return;
@@ -167,7 +173,7 @@ export class Attempts {
         break;
       }
       case "refused":
-        this.#throwIfFinal(fault.reason);
+        this.#throwIfFinal(fault);
         servers.preferOther(server);
         break;
       case "misdirected":
@@ -180,22 +186,23 @@ export class Attempts {
         break;
       case "unknown":
         servers.preferOther(server);
-        this.#noteUnknown(fault.reason, description);
+        this.#noteUnknown(fault, description);
         break;
       case "lost":
         connections.avoid(server);
-        this.#noteUnknown(fault.reason, description);
+        this.#noteUnknown(fault, description);
     }
     return "after a pause";
   }
 
-  #throwIfFinal(reason: string): void {
-    if (reason === NO_SESSIONS) throw failure("misdirected", reason, this.#mayHaveRun);
-    if (isFinal(reason)) throw failure("refused", reason, this.#mayHaveRun);
+  #throwIfFinal({ reason, code }: Rejection): void {
+    if (code === "noSessions") throw failure("misdirected", reason, this.#mayHaveRun);
+    if (code === "storeIsFull") throw new StoreIsFull(reason, this.#mayHaveRun);
+    if (isFinal(code)) throw failure("refused", reason, this.#mayHaveRun);
   }
 
-  #noteUnknown(reason: string, description: string): void {
-    if (isFinal(reason)) throw maybeExecuted("refused", reason);
+  #noteUnknown({ reason, code }: Rejection, description: string): void {
+    if (isFinal(code)) throw maybeExecuted("refused", reason);
     if (this.#isRead) return;
     this.#mayHaveRun = true;
     this.#progress.mayHaveRun = true;

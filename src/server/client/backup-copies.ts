@@ -1,6 +1,6 @@
 import type { Index } from "../../core/index.ts";
 import { readOnce } from "../backup/read-once.ts";
-import { BEGIN_BACKUP, isFinal, LATEST, WITH_PIECES } from "../codec/client.ts";
+import { BEGIN_AGAIN, BEGIN_BACKUP, isFinal, LATEST, WITH_PIECES } from "../codec/client.ts";
 import { MAX_TIMER_MILLISECONDS, within } from "./abort.ts";
 import { Attempts, type Progress, type Routes } from "./attempts.ts";
 import { ClientError, notExecuted } from "./client-error.ts";
@@ -19,10 +19,10 @@ const REPLACED = "this client began another backup: read one to its end before t
  * @internal
  */
 export class BackupInterrupted extends ClientError {
-  constructor(reason: string) {
+  /** @param hasAdvice whether the reason already says what to do */
+  constructor(reason: string, { hasAdvice = false } = {}) {
     const mayHaveBeenExecuted = false;
-    const again = "begin the backup again";
-    const message = reason.endsWith(again) ? reason : `${reason}: ${again}`;
+    const message = hasAdvice ? reason : `${reason}: ${BEGIN_AGAIN}`;
     super("timeout", message, mayHaveBeenExecuted, reason);
   }
 }
@@ -85,7 +85,7 @@ export class BackupCopies {
     const connection = await this.#routes.connections.openOwn(server, left);
     if (!(connection instanceof ServerConnection)) throw this.#describe(server, connection);
     // A backup that is never read would keep its copy of the state on the server.
-    this.#last.get(server)?.end(REPLACED);
+    this.#last.get(server)?.end(REPLACED, "final");
     this.#last.set(server, connection);
 
     const giveUp = () => connection.end("the request was aborted");
@@ -138,8 +138,12 @@ export class BackupCopies {
 
   #describe(server: string, fault: Answer | NoConnection): ClientError {
     const reason = "reason" in fault ? fault.reason : fault.status;
-    if (reason === REPLACED || isFinal(reason)) return notExecuted("refused", reason);
-    return new BackupInterrupted(`${this.#routes.servers.describe(server)}: ${reason}`);
+    const code = "code" in fault ? fault.code : undefined;
+    if (isFinal(code)) return notExecuted("refused", reason);
+    const hasAdvice = code === "idleBackup";
+    return new BackupInterrupted(`${this.#routes.servers.describe(server)}: ${reason}`, {
+      hasAdvice,
+    });
   }
 }
 

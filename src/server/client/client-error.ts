@@ -74,6 +74,20 @@ export function answerForgotten(): ClientError {
  * @internal
  */
 export function failure(code: ClientErrorCode, reason: string, mayHaveRun: boolean): ClientError {
-  const message = mayHaveRun ? `${reason}: it may have been executed, and may yet be` : reason;
-  return new ClientError(code, message, mayHaveRun, reason);
+  return new ClientError(code, addDoubt(reason, mayHaveRun), mayHaveRun, reason);
+}
+
+/**
+ * The servers reject a write, because the store has no room for it.
+ *
+ * @internal
+ */
+export class StoreIsFull extends ClientError {
+  constructor(reason: string, mayHaveRun: boolean) {
+    super("refused", addDoubt(reason, mayHaveRun), mayHaveRun, reason);
+  }
+}
+
+function addDoubt(reason: string, mayHaveRun: boolean): string {
+  return mayHaveRun ? `${reason}: it may have been executed, and may yet be` : reason;
 }

@@ -183,6 +183,15 @@ export class ClusterClient {
   }
 
   /**
+   * Like `close`, with the reason that the open requests get.
+   *
+   * @internal
+   */
+  closeBecause(reason: string): void {
+    this.#routes.connections.close(reason);
+  }
+
+  /**
    * When a call that begins now must end, as a time of `performance.now()`.
    *
    * @internal

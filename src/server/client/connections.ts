@@ -10,11 +10,12 @@ import { type Answer, HandshakeError, ServerConnection } from "./server-connecti
 const REFRESH_MILLISECONDS = 5000;
 
 /** Why a request ends after `close`. */
-export const CLOSED = "the client was closed";
+const CLOSED = "the client was closed";
 
 /** The connections of a client: one to each server, which all its requests share. */
 export class Connections {
-  isClosed = false;
+  /** Why requests end, once it is closed. */
+  whyClosed: string | null = null;
   readonly #options: ClusterClientOptions;
   readonly #servers: KnownServers;
   readonly #attemptMilliseconds: number;
@@ -86,7 +87,7 @@ export class Connections {
   #keep(connection: ServerConnection): void {
     for (const other of this.#others) if (other.isEnded) this.#others.delete(other);
     this.#others.add(connection);
-    if (this.isClosed) connection.end(CLOSED);
+    if (this.whyClosed !== null) connection.end(this.whyClosed);
   }
 
   /**
@@ -127,7 +128,7 @@ export class Connections {
   }
 
   async #dial(server: string, milliseconds: number): Promise<ServerConnection> {
-    if (this.isClosed) throw new Error(CLOSED);
+    if (this.whyClosed !== null) throw new Error(this.whyClosed);
     return await ServerConnection.open({
       id: server,
       address: this.#servers.addressOf(server),
@@ -153,15 +154,15 @@ export class Connections {
   }
 
   /** Closes all connections. Pending requests are rejected. */
-  close(): void {
-    this.isClosed = true;
+  close(reason = CLOSED): void {
+    this.whyClosed ??= reason;
     for (const connection of this.#connections.values()) {
       connection.then(
-        (open) => open.end(CLOSED),
+        (open) => open.end(reason),
         () => {},
       );
     }
-    for (const connection of this.#others) connection.end(CLOSED);
+    for (const connection of this.#others) connection.end(reason);
     this.#others.clear();
     this.#connections.clear();
     this.#opened.clear();

@@ -8,7 +8,6 @@ import {
   FrameReader,
   MAX_HANDSHAKE_BYTES,
   MAX_RESPONSE_BYTES,
-  NO_CLIENTS_YET,
   PROTOCOL_VERSION,
   READS_GOODBYE,
   type RequestKind,
@@ -16,7 +15,6 @@ import {
   readHelloAnswer,
   readResponse,
   STOPPING,
-  TOO_MANY_CLIENTS,
   writeHello,
   writeRequest,
 } from "../codec/index.ts";
@@ -52,7 +50,14 @@ export class HandshakeError extends Error {
 }
 
 /** The server's response, or `lost` if the connection ended or the request timed out. */
-export type Answer = ResponseOutcome | { readonly status: "lost"; readonly reason: string };
+export type Answer = ResponseOutcome | Lost;
+
+/** The connection has ended before the answer. With "final", the request must not be repeated. */
+interface Lost {
+  readonly status: "lost";
+  readonly reason: string;
+  readonly code?: "final";
+}
 
 /** What a server shows while a request waits for its answer. */
 export type Sign = "leads" | "follows" | "silent";
@@ -78,7 +83,8 @@ export class ServerConnection {
    */
   #hasFailedForGood = false;
   /** Null until the connection has ended. */
-  #endReason: string | null = null;
+  /** What a request gets once the connection has ended. */
+  #lost: Lost | null = null;
   #stopConnectTimer: () => void = () => {};
 
   private constructor(socket: Socket) {
@@ -111,7 +117,7 @@ export class ServerConnection {
       socket.on("close", () => {
         connection.#stopConnectTimer();
         connection.end(`the server ended the connection${connection.#advice(options)}`);
-        const reason = connection.#endReason ?? "it ended";
+        const reason = connection.#lost?.reason ?? "it ended";
         reject(connection.#hasFailedForGood ? new HandshakeError(reason) : new Error(reason));
       });
     });
@@ -119,7 +125,7 @@ export class ServerConnection {
   }
 
   get isEnded(): boolean {
-    return this.#endReason !== null;
+    return this.#lost !== null;
   }
 
   /** Whether a new request should take a new connection: this one may be broken without a reset. */
@@ -129,9 +135,7 @@ export class ServerConnection {
 
   /** Sends a request. The answer is `lost` after a timeout, or if the connection ends. */
   request(kind: RequestKind, text: string, milliseconds: number): Promise<Answer> {
-    if (this.#endReason !== null) {
-      return Promise.resolve({ status: "lost", reason: this.#endReason });
-    }
+    if (this.#lost !== null) return Promise.resolve(this.#lost);
     const number = ++this.#lastNumber;
     const piecesBefore = this.#piecesReceived;
     return new Promise((resolve) => {
@@ -154,13 +158,13 @@ export class ServerConnection {
   }
 
   /** Closes the connection. Requests in flight are lost. */
-  end(reason: string): void {
-    this.#endWith({ status: "lost", reason });
+  end(reason: string, code?: Lost["code"]): void {
+    this.#endWith({ status: "lost", reason, ...(code && { code }) });
   }
 
   #endWith(answer: Answer & { readonly reason: string }): void {
-    if (this.#endReason !== null) return;
-    this.#endReason = answer.reason;
+    if (this.#lost !== null) return;
+    this.#lost = answer.status === "lost" ? answer : { status: "lost", reason: answer.reason };
     this.#socket.destroy();
     for (const resolve of this.#waiting.values()) resolve(answer);
     this.#waiting.clear();
@@ -220,7 +224,7 @@ export class ServerConnection {
     this.#isSilent = false;
     try {
       this.#reader.push(piece);
-      while (this.#endReason === null) {
+      while (this.#lost === null) {
         const body = this.#reader.next();
         if (body === null) return;
         if (this.#isOpen) this.#answer(body);
@@ -236,7 +240,7 @@ export class ServerConnection {
   #open(body: Buffer, onOpen: () => void): void {
     const answer = readHelloAnswer(body);
     if (answer.status === "refused") {
-      this.#hasFailedForGood = ![NO_CLIENTS_YET, TOO_MANY_CLIENTS].includes(answer.reason);
+      this.#hasFailedForGood = answer.code !== "notNow";
       this.end(`the server rejects the connection: ${answer.reason}`);
       return;
     }
@@ -250,7 +254,7 @@ export class ServerConnection {
     const reader = new ByteReader(body);
     const kind = reader.byte();
     if (kind === FRAME.goodbye) {
-      this.#endWith({ status: "refused", reason: STOPPING });
+      this.#endWith({ status: "refused", reason: STOPPING, code: "stopping" });
       return;
     }
     if (kind !== FRAME.response) throw new DecodeError("it does not answer as a server");

@@ -139,6 +139,15 @@ export class StoreClient {
     this.#cluster.close();
   }
 
+  /**
+   * Like `close`, with the reason that the open requests get.
+   *
+   * @internal
+   */
+  closeBecause(reason: string): void {
+    this.#cluster.closeBecause(reason);
+  }
+
   #run(operation: Operation): Promise<ExecutedOperation> {
     return this.#sessions.run((numbered) => encodeCommand({ ...numbered, operation }));
   }

@@ -57,6 +57,13 @@ export const STORE_IS_FULL = "the state machine's store is full";
 /** The reason to reject a request after a stop has begun. */
 export const STOPPING = "the server is stopping";
 
+/** Why a leader rejects the commands of sessions. Its beginning makes it final for all clients. */
+export const NO_SESSIONS =
+  "the state machine's object is not a SessionMachine: wrap it in one on all servers. If it hides one, name that in its snapshotWrappers";
+
+/** The advice after a backup was interrupted. A server that has ended an idle one gives it too. */
+export const BEGIN_AGAIN = "begin the backup again";
+
 /** The text of the request that begins a backup. */
 export const BEGIN_BACKUP = "";
 
@@ -74,9 +81,21 @@ const FINAL = [
   RESERVED_FOR_MEMBERS,
 ];
 
-/** Whether a retry, at this server or another, cannot help after this reason. */
-export function isFinal(reason: string): boolean {
-  return FINAL.some((beginning) => reason.startsWith(beginning));
+/** The reasons that a client treats in their own way. "final" is any other that no retry can cure. */
+export type RejectionCode = "stopping" | "storeIsFull" | "noSessions" | "idleBackup" | "final";
+
+/** The wire has only the reason, because released servers send no more. Only this function reads it. */
+export function decodeRejection(reason: string): RejectionCode | undefined {
+  if (reason === STOPPING) return "stopping";
+  if (reason === NO_SESSIONS) return "noSessions";
+  if (reason.startsWith(STORE_IS_FULL)) return "storeIsFull";
+  if (FINAL.some((beginning) => reason.startsWith(beginning))) return "final";
+  return reason.endsWith(BEGIN_AGAIN) ? "idleBackup" : undefined;
+}
+
+/** Whether a retry, at this server or another, cannot help. */
+export function isFinal(code: RejectionCode | undefined): boolean {
+  return code === "final" || code === "noSessions" || code === "storeIsFull";
 }
 
 /** What a server answers to a request. */
@@ -90,9 +109,9 @@ export type ResponseOutcome =
       readonly address: string | null;
     }
   /** Not accepted, and never executed. */
-  | { readonly status: "refused"; readonly reason: string }
+  | { readonly status: "refused"; readonly reason: string; readonly code?: RejectionCode }
   /** Accepted, but the server does not know whether it will be executed. */
-  | { readonly status: "unknown"; readonly reason: string };
+  | { readonly status: "unknown"; readonly reason: string; readonly code?: RejectionCode };
 
 const OUTCOMES = { executed: 1, notLeader: 2, refused: 3, unknown: 4 } as const satisfies {
   readonly [Status in ResponseOutcome["status"]]: number;
@@ -170,10 +189,16 @@ function readOutcome(reader: ByteReader): ResponseOutcome {
         address: reader.text() || null,
       };
     case OUTCOMES.refused:
-      return { status: "refused", reason: reader.text() };
+      return { status: "refused", ...readReason(reader) };
     case OUTCOMES.unknown:
-      return { status: "unknown", reason: reader.text() };
+      return { status: "unknown", ...readReason(reader) };
     default:
       throw new DecodeError(`there is no outcome ${byte}`);
   }
+}
+
+function readReason(reader: ByteReader): { reason: string; code?: RejectionCode } {
+  const reason = reader.text();
+  const code = decodeRejection(reason);
+  return code === undefined ? { reason } : { reason, code };
 }

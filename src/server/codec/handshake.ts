@@ -44,7 +44,10 @@ export const NOT_A_MEMBER = " is not a member of this cluster: it was removed, o
 /** What the server that was dialled answers. */
 export type HelloAnswer =
   | { readonly status: "welcome"; readonly clusterId: string; readonly id: string }
-  | { readonly status: "refused"; readonly reason: string };
+  | { readonly status: "refused"; readonly reason: string; readonly code?: HelloRejection };
+
+/** The dialling server is no member, or a client may succeed later. */
+type HelloRejection = "notAMember" | "notNow";
 
 /**
  * Identifies the servers of a cluster by a text of fixed length.
@@ -130,7 +133,15 @@ export function readHelloAnswer(body: Buffer): HelloAnswer {
   }
   const answer: HelloAnswer = reader.boolean()
     ? { status: "welcome", clusterId: reader.text(), id: reader.text() }
-    : { status: "refused", reason: reader.text() };
+    : decodeRejection(reader.text());
   reader.end();
   return answer;
+}
+
+/** The wire has only the reason, because released servers send no more. */
+function decodeRejection(reason: string): HelloAnswer {
+  const refused = { status: "refused", reason } as const;
+  if (reason.endsWith(NOT_A_MEMBER)) return { ...refused, code: "notAMember" };
+  const isForNow = reason === NO_CLIENTS_YET || reason === TOO_MANY_CLIENTS;
+  return isForNow ? { ...refused, code: "notNow" } : refused;
 }

@@ -1,5 +1,5 @@
 import { errorText } from "../../support/unknown.ts";
-import { BEGIN_BACKUP } from "../codec/client.ts";
+import { BEGIN_AGAIN, BEGIN_BACKUP } from "../codec/client.ts";
 import { evenParts, LATEST, NO_BACKUP_BEGUN } from "../codec/index.ts";
 import { dropRest } from "../machine/read-snapshot.ts";
 import type { Outcome, RunningServer } from "../running-server.ts";
@@ -53,7 +53,7 @@ export class BackupParts {
     if (this.#inProgress.count < MAX_BACKUPS) return;
     if (this.#isCounted && performance.now() - this.#askedAt > BACKUP_IDLE_MILLISECONDS) {
       this.#abandon();
-      this.#whyNone = `no part was read for ${BACKUP_IDLE_MILLISECONDS / 1000} s: begin the backup again`;
+      this.#whyNone = `no part was read for ${BACKUP_IDLE_MILLISECONDS / 1000} s: ${BEGIN_AGAIN}`;
     }
   }
 

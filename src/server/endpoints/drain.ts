@@ -1,6 +1,5 @@
 /** How a stopped server leaves its clients, so that each learns the outcome of its requests. */
 import type { ServerId } from "../../core/index.ts";
-import { STOPPING } from "../codec/index.ts";
 import type { Outcome } from "../running-server.ts";
 
 /**
@@ -20,7 +19,7 @@ export interface KnowsLeader {
 
 /** Turns the rejection of a stopping server into a redirect, which a client follows without a pause. */
 export function redirectIfStopping(outcome: Outcome, { otherLeader }: KnowsLeader): Outcome {
-  if (outcome.status !== "refused" || outcome.reason !== STOPPING) return outcome;
+  if (outcome.status !== "refused" || outcome.code !== "stopping") return outcome;
   const leader = otherLeader?.() ?? null;
   return leader === null ? outcome : { status: "notLeader", leader };
 }

@@ -9,7 +9,6 @@ import { createServer as createTlsServer } from "node:https";
 import type { Socket } from "node:net";
 import type { ServerId } from "../../core/index.ts";
 import { errorText } from "../../support/unknown.ts";
-import { STORE_IS_FULL } from "../codec/client.ts";
 import { TOO_MANY_CLIENTS } from "../codec/index.ts";
 import { type Log, type QuietLog, quietLog, shorten } from "../monitoring/log.ts";
 import { METRICS_CONTENT_TYPE, type Metric, metricsText } from "../monitoring/metrics.ts";
@@ -314,7 +313,7 @@ class Requests {
       case "notLeader":
         return this.#redirect(targetFor(key, targetOf(request).query), outcome.leader);
       case "refused":
-        if (outcome.reason.startsWith(STORE_IS_FULL)) return errorReply(507, outcome.reason);
+        if (outcome.code === "storeIsFull") return errorReply(507, outcome.reason);
         return errorReply(503, outcome.reason, { "retry-after": "1" });
       case "unknown":
         if (operation.type === "get") return errorReply(504, outcome.reason);

@@ -1,11 +1,11 @@
 import type { Server, ServerId } from "../../core/index.ts";
 import { counted } from "../../support/counted.ts";
+import { readStall, type Stall } from "../codec/stall.ts";
 import type { MembersStep, MembersStepAnswer } from "../members/types.ts";
 import type { HandoverAnswer } from "../running-server.ts";
 import type { Transport } from "../transport/transport.ts";
 import { calls } from "./core-calls.ts";
 import type { Members } from "./members.ts";
-import { readStall, type Stall } from "./stall.ts";
 import { rankSuccessors } from "./successors.ts";
 
 interface HandoverOptions {

@@ -88,7 +88,7 @@ export class HungMachine {
       // These clients came while this server led. Another server can answer them now.
       // But a command cannot simply be sent again, so it waits longer: the call may only be slow.
       const isLost = turns.overdue(CALL_MILLISECONDS) !== null;
-      // A client gives up if the text begins with "the state machine's": see `isFinal`.
+      // A client gives up if the text begins with "the state machine's": see `decodeRejection`.
       const forClients = `this server cannot answer, because ${reason}`;
       step(() => {
         if (isLost) proposals.abandonLog(forClients);

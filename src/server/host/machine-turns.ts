@@ -93,7 +93,7 @@ export class MachineTurns {
 
   /**
    * Describes the async call that has taken longer than `milliseconds`; null if there is none.
-   * Clients may get this text as a reason, and `isFinal` in codec/client.ts reads its beginning.
+   * Clients may get this text as a reason, and `decodeRejection` in codec/client.ts reads its beginning.
    */
   overdue(milliseconds: number): string | null {
     const call = this.#call;

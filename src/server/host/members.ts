@@ -8,6 +8,7 @@ import {
   type Server,
   type ServerId,
 } from "../../core/index.ts";
+import { readStall } from "../codec/stall.ts";
 import { hasMajority } from "../majority.ts";
 import { replaceAdvice } from "../members/advice.ts";
 import { type Gate, rejectionOf, type Traceable } from "../members/gate.ts";
@@ -18,7 +19,6 @@ import type { PeerState, Transport } from "../transport/transport.ts";
 import { calls } from "./core-calls.ts";
 import type { HeardPeers } from "./heard-peers.ts";
 import { leaderOf } from "./leadership.ts";
-import { readStall } from "./stall.ts";
 
 export interface MembersOptions {
   readonly core: Server;

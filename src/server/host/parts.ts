@@ -30,6 +30,7 @@ import { Persistence } from "./persistence.ts";
 import { PreVote } from "./pre-vote.ts";
 import { Proposals } from "./proposals.ts";
 import { Reads } from "./reads.ts";
+import { type Rejection, toRejection } from "./rejection.ts";
 import { Replay } from "./replay.ts";
 import { Requests } from "./requests.ts";
 import { SlowDisk } from "./slow-disk.ts";
@@ -183,8 +184,9 @@ export function createParts(options: HostOptions, host: HostCalls) {
     isOpen: () => host.isOpen(),
     hasEnded: () => host.hasEnded(),
     isLogFull: () => host.isLogFull(),
-    whyNoRoom: (command): string | null =>
-      storeLimit?.whyRejected(command) ?? compaction.keptLog.whyRejected(compaction.bytes),
+    whyNoRoom: (command): Rejection | null =>
+      storeLimit?.whyRejected(command) ??
+      toRejection(compaction.keptLog.whyRejected(compaction.bytes)),
     whyBlocked: () => hungMachine.whyBlocked,
     isHandingOver: () => handover.isInProgress,
     onAccepted: () => host.schedule(),

@@ -9,6 +9,7 @@ import { isCostlyJson, TOO_MANY_PARTS } from "../state-machine/costly-json.ts";
 import { commandTooLong } from "../transport/transport.ts";
 import { type Done, type Proposals, TOO_MANY_COMMANDS } from "./proposals.ts";
 import type { Reads } from "./reads.ts";
+import { type Rejection, toRejection } from "./rejection.ts";
 
 const TOO_MANY_READS = "too many reads wait: try again";
 const SESSION_TOO_COMPLEX = `the state machine's sessions reject it: ${TOO_MANY_PARTS}`;
@@ -28,7 +29,7 @@ export interface RequestsOptions {
   /** Whether the log can hold no more commands for now. */
   isLogFull(): boolean;
   /** Why the log or the store has no room for this command until the user acts; null if it has. */
-  whyNoRoom(command: Command): string | null;
+  whyNoRoom(command: Command): Rejection | null;
   /** Why this leader can commit nothing for now; null if it can. */
   whyBlocked(): string | null;
   /** Whether leadership is being transferred. Commands wait until that has ended. */
@@ -51,17 +52,17 @@ export class Requests {
 
   propose(command: Command, done: Done): void {
     const { core, proposals, isHandingOver, onAccepted } = this.#options;
-    const refusal = this.#rejectionOf(command) ?? this.#options.whyBlocked();
+    const refusal = this.#rejectionOf(command) ?? toRejection(this.#options.whyBlocked());
     if (refusal !== null) {
-      this.#end(done, { status: "refused", reason: refusal });
+      this.#end(done, refusal);
     } else if (isOfMembers(command)) {
       this.#end(done, { status: "refused", reason: RESERVED_FOR_MEMBERS });
     } else if (!core.rules.takesCommands(core) && !isHandingOver()) {
       // During a handover the command is queued instead, until it is known who leads.
       this.#end(done, { status: "notLeader", leader: core.knownLeader });
     } else {
-      const reason = this.#whyLeaderRejects(command);
-      if (reason !== null) this.#end(done, { status: "refused", reason });
+      const ofLeader = this.#whyLeaderRejects(command);
+      if (ofLeader !== null) this.#end(done, ofLeader);
       else if (proposals.add(command, this.#measured("command", done))) {
         this.#commands.accepted++;
         onAccepted();
@@ -69,12 +70,16 @@ export class Requests {
     }
   }
 
-  #whyLeaderRejects(command: Command): string | null {
+  #whyLeaderRejects(command: Command): Rejection | null {
     const { isLogFull, whyNoRoom } = this.#options;
     // This comes first, because the other checks parse the command.
-    if (beginsLikeSession(command) && isCostlyJson(command)) return SESSION_TOO_COMPLEX;
-    if (hasLongKey(command)) return KEY_TOO_LONG;
-    return whyNoRoom(command) ?? (isLogFull() ? "a snapshot is being written: try again" : null);
+    if (beginsLikeSession(command) && isCostlyJson(command))
+      return toRejection(SESSION_TOO_COMPLEX);
+    if (hasLongKey(command)) return toRejection(KEY_TOO_LONG);
+    return (
+      whyNoRoom(command) ??
+      (isLogFull() ? toRejection("a snapshot is being written: try again") : null)
+    );
   }
 
   /**
@@ -113,10 +118,10 @@ export class Requests {
   /**
    * Accepts a read, or answers at once why not. A `query` of null asks only for the confirmation.
    */
-  #read(query: string | null, refusal: string | null, done: Done): void {
+  #read(query: string | null, refusal: Rejection | null, done: Done): void {
     const { core, reads, onAccepted } = this.#options;
     if (refusal !== null) {
-      this.#end(done, { status: "refused", reason: refusal });
+      this.#end(done, refusal);
     } else if (core.role !== "Leader") {
       this.#end(done, { status: "notLeader", leader: core.knownLeader });
     } else if (!reads.add(query, this.#measured("read", done))) {
@@ -148,12 +153,15 @@ export class Requests {
   }
 
   /** Why a command or a query is rejected whatever the server's role; null if it is not. */
-  #rejectionOf(text: string): string | null {
+  #rejectionOf(text: string): Rejection | null {
     const { isOpen, maxCommandCharacters } = this.#options;
-    if (!isOpen()) return STOPPING;
+    if (!isOpen()) return { status: "refused", reason: STOPPING, code: "stopping" };
     // A JavaScript caller may pass any value, and it must not get into the log.
-    if (typeof text !== "string") return `it is ${quoteValue(text)}, and a text is expected`;
-    return text.length > maxCommandCharacters ? commandTooLong(maxCommandCharacters) : null;
+    if (typeof text !== "string")
+      return toRejection(`it is ${quoteValue(text)}, and a text is expected`);
+    return text.length > maxCommandCharacters
+      ? toRejection(commandTooLong(maxCommandCharacters))
+      : null;
   }
 
   #end(done: Done, outcome: Outcome): void {

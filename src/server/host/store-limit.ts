@@ -10,6 +10,7 @@ import { KeyValueMachine, type ServedMachine, type StoreRoom } from "../state-ma
 import type { PeerState } from "../transport/transport.ts";
 import type { Execution } from "./execution.ts";
 import { type Proposals, TOO_MANY_COMMANDS } from "./proposals.ts";
+import { type Rejection, toRejection } from "./rejection.ts";
 
 interface StoreLimitOptions {
   readonly core: Server;
@@ -70,14 +71,15 @@ export class StoreLimit {
   }
 
   /** Why this leader must not append the command; null if it may. */
-  whyRejected(sent: Command): string | null {
+  whyRejected(sent: Command): Rejection | null {
     const command = readPayload(sent) ?? "";
-    if (isCostlyJson(command)) return `the state machine's store rejects it: ${TOO_MANY_PARTS}`;
+    if (isCostlyJson(command))
+      return toRejection(`the state machine's store rejects it: ${TOO_MANY_PARTS}`);
 
     const { proposals } = this.#options;
     const inherited = this.#measureInherited();
     const waiting = estimateGrowth(proposals.queued + proposals.inLog, proposals.size);
-    if (waiting > this.#maxWaitingBytes) return TOO_MANY_COMMANDS;
+    if (waiting > this.#maxWaitingBytes) return toRejection(TOO_MANY_COMMANDS);
     const room = this.#maxBytes - this.#store.bytes;
     const isRoomLeft = (growth: number) => inherited + waiting + growth <= room;
     // Most commands need not be parsed here.
@@ -85,9 +87,10 @@ export class StoreLimit {
 
     const growth = this.#store.measureGrowth(command, { isNext: inherited + waiting === 0 });
     if (growth === 0 || isRoomLeft(growth)) return null;
-    if (growth <= room || inherited > 0) return MAY_FILL;
+    if (growth <= room || inherited > 0) return toRejection(MAY_FILL);
     const whose = this.#smallest === null ? "" : `, by the heap of ${this.#smallest}`;
-    return `${STORE_IS_FULL}: it takes ${this.#store.bytes} bytes, this write needs ${growth} more, and the limit is ${this.#maxBytes}${whose}. Delete keys. Or give Node a larger heap with --max-old-space-size, and raise --max-store-bytes (the option maxStoreBytes) if you have set it`;
+    const reason = `${STORE_IS_FULL}: it takes ${this.#store.bytes} bytes, this write needs ${growth} more, and the limit is ${this.#maxBytes}${whose}. Delete keys. Or give Node a larger heap with --max-old-space-size, and raise --max-store-bytes (the option maxStoreBytes) if you have set it`;
+    return { status: "refused", reason, code: "storeIsFull" };
   }
 
   /** After a restart, the store looks empty until the log is replayed. */

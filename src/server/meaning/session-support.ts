@@ -1,7 +1,7 @@
 import type { Server, ServerId } from "../../core/index.ts";
+import { NO_SESSIONS } from "../codec/client.ts";
 import type { MachineTurns } from "../host/machine-turns.ts";
 import { hasMajority } from "../majority.ts";
-import { NO_SESSIONS } from "../session-commands.ts";
 import type { PeerState, Transport } from "../transport/transport.ts";
 import type { OwnWrappers } from "./own-wrappers.ts";
 

@@ -15,7 +15,7 @@ import { type Admission, readIntroduction } from "./admission.ts";
 import { type ArrivedFragment, IncomingFragments } from "./fragments.ts";
 import { FrameSender } from "./frame-sender.ts";
 import type { Accepted } from "./listener.ts";
-import { type Pong, TOO_OLD, writePong } from "./pong.ts";
+import { type Pong, TooOldError, writePong } from "./pong.ts";
 import { readPreVote } from "./pre-vote-frames.ts";
 import { type ReceiveSnapshot, receiveInMemory, SnapshotArrival } from "./snapshot-arrival.ts";
 import type { PreVoteMessage, TransportLimits } from "./transport.ts";
@@ -111,7 +111,7 @@ export class IncomingPeer {
   #handlePing(reader: ByteReader): void {
     const { admission, accepted } = this.#options;
     if (admission !== undefined) {
-      if (reader.remaining === 0) throw new DecodeError(TOO_OLD);
+      if (reader.remaining === 0) throw new TooOldError();
       this.#introduction = readIntroduction(reader, accepted.hello.from);
     }
     this.#sendPong(this.#checkAdmission());

@@ -7,7 +7,6 @@ import {
   FrameReader,
   longSnapshot,
   MAX_HANDSHAKE_BYTES,
-  NOT_A_MEMBER,
   PROTOCOL_VERSION,
   readHelloAnswer,
   type SnapshotText,
@@ -24,7 +23,7 @@ import { watchCertificate } from "./certificate-watch.ts";
 import { OutgoingFragments, SnapshotPacing } from "./fragments.ts";
 import { FrameSender } from "./frame-sender.ts";
 import { limitHandshake } from "./handshake-limit.ts";
-import { readPong, TOO_OLD } from "./pong.ts";
+import { readPong, TooOldError } from "./pong.ts";
 import { writePreVote } from "./pre-vote-frames.ts";
 import { ReadAhead } from "./read-ahead.ts";
 import { connectionFault, dial } from "./tls.ts";
@@ -288,25 +287,25 @@ export class PeerLink implements PeerState {
         else this.#handleHelloAnswer(connection, body);
       }
     } catch (error) {
-      this.#end(connection, errorText(error));
+      this.#end(connection, errorText(error), { isTooOld: error instanceof TooOldError });
     }
   }
 
   #handleHelloAnswer(connection: Connection, body: Buffer): void {
     const { peer, clusterId, admission, limits } = this.#options;
     const answer = readHelloAnswer(body);
-    this.isShutOut = answer.status === "refused" && answer.reason.endsWith(NOT_A_MEMBER);
+    this.isShutOut = answer.status === "refused" && answer.code === "notAMember";
     if (answer.status === "refused") {
-      this.#end(connection, `it rejects the connection: ${shorten(answer.reason)}`, "it rejects");
+      this.#end(connection, `it rejects the connection: ${shorten(answer.reason)}`, {
+        kind: "it rejects",
+      });
       return;
     }
     if (answer.id !== peer || answer.clusterId !== clusterId) {
       const [other, cluster] = [shorten(answer.id), shorten(answer.clusterId)];
-      this.#end(
-        connection,
-        `server ${other} of cluster ${cluster} answers there`,
-        "another server",
-      );
+      this.#end(connection, `server ${other} of cluster ${cluster} answers there`, {
+        kind: "another server",
+      });
       return;
     }
     connection.isWelcome = true;
@@ -355,7 +354,7 @@ export class PeerLink implements PeerState {
   }
 
   /** @param kind the reason without text from the peer, for the rate limit of the log */
-  #end(connection: Connection, reason: string, kind = reason): void {
+  #end(connection: Connection, reason: string, { kind = reason, isTooOld = false } = {}): void {
     if (this.#connection !== connection) return;
     this.#connection = null;
     connection.stopTimer();
@@ -363,7 +362,7 @@ export class PeerLink implements PeerState {
     connection.socket.destroy();
     if (this.#isClosed) return;
     const { peer, log } = this.#options;
-    this.isTooOld = reason === TOO_OLD;
+    this.isTooOld = isTooOld;
     log(
       this.isTooOld ? "error" : "warn",
       `no connection to ${peer}: ${reason}`,

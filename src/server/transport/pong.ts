@@ -21,6 +21,13 @@ export interface Pong {
 /** Why two servers do not work together. It must fit into a line of the other's log. */
 export const TOO_OLD = "its release is too old for a rolling upgrade: upgrade all servers together";
 
+/** A frame lacks what each release since then sends. */
+export class TooOldError extends DecodeError {
+  constructor() {
+    super(TOO_OLD);
+  }
+}
+
 /** Two bytes have this value. Peers read them as the support of pre-votes and changes of members. */
 const SUPPORTED = 1;
 
@@ -45,13 +52,13 @@ export function writePong(writer: ByteWriter, pong: Pong): void {
   writer.integer(pong.report.storeBytes ?? NO_LIMIT);
 }
 
-/** Reads a whole frame. Throws a DecodeError, which is TOO_OLD if the frame ends early. */
+/** Reads a whole frame. Throws a DecodeError, which is a TooOldError if the frame ends early. */
 export function readPong(body: Buffer, from: ServerId): Pong {
   const reader = new ByteReader(body.subarray(1));
   try {
     return readFields(reader, from);
   } catch (error) {
-    throw reader.remaining === 0 ? new DecodeError(TOO_OLD) : error;
+    throw reader.remaining === 0 ? new TooOldError() : error;
   }
 }
 

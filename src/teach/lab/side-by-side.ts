@@ -4,7 +4,7 @@
  * excuses nothing else.
  */
 import type { Counterexample } from "../../fuzz/targets/adapter/counterexample/counterexample.ts";
-import type { LabTest } from "./tests.ts";
+import type { LabTest, TestOutcome } from "./tests.ts";
 
 /** What a test has shown against the code. */
 export type Fault =
@@ -14,7 +14,7 @@ export type Fault =
 
 /** The result of one test, as plain data. */
 export type Trial =
-  | { readonly kind: "passed"; readonly notes: readonly string[] }
+  | { readonly kind: "passed"; readonly notes: TestOutcome["notes"] }
   /** A time limit or the end of its lane has stopped the test. */
   | { readonly kind: "unfinished" }
   | Fault;

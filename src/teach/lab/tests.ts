@@ -9,10 +9,12 @@ import { explainFailure } from "../../fuzz/targets/adapter/explain/find.ts";
 import { adapterParameters } from "../../fuzz/targets/adapter/faults/run.ts";
 import {
   ADAPTER_SIZES,
+  type FuzzReport,
   replayReport,
   runAdapterCampaign,
 } from "../../fuzz/targets/adapter/search/campaign.ts";
 import type { Demands } from "../../fuzz/targets/adapter/world/checks/demands.ts";
+import { RUN_NOTES, type RunNote } from "../../fuzz/targets/adapter/world/run-note.ts";
 import type { AdapterWorld, Subject } from "../../fuzz/targets/adapter/world/world.ts";
 import { LabChecker } from "./checks/lab-checker.ts";
 import { NewProcesses, type Process } from "./new-processes.ts";
@@ -33,7 +35,7 @@ export interface Program {
 /** The result of a test. It has passed if there is no failure. */
 export interface TestOutcome {
   readonly failures: readonly Counterexample[];
-  readonly notes: readonly string[];
+  readonly notes: readonly RunNote[];
 }
 
 export interface LabTest {
@@ -43,7 +45,7 @@ export interface LabTest {
 }
 
 /** The skeleton chooses the fields and the messages, so a note on them does not help the student. */
-const ABOUT_THE_SKELETON = /^(ignored|a message of an unknown type)/;
+const ABOUT_THE_SKELETON = ["unknownNames", "claimsNothing", "notInFormat", "unknownType"];
 const KEEPS_MEMORY =
   "This passes if the server restarts in the same process. So it keeps something in a global variable, which a real restart loses.";
 
@@ -62,14 +64,14 @@ export function randomRunsOf(stage: Stage, runs = stage.runs, firstSeed = 1): La
     const { subject: raft, shrinks, isTrial } = inStage(program, stage);
     const subject = isTrial ? { ...raft, checksLate: true } : raft;
     const parameters = adapterParameters(ADAPTER_SIZES, subject.offers);
-    const { failures, notes } = await runAdapterCampaign(subject, {
+    const report = await runAdapterCampaign(subject, {
       runs,
       // Each stage begins at another seed.
       seed: firstSeed + STAGES.findIndex(({ name }) => name === stage.name) * runs,
       parametersOf: (each) => ({ ...parameters(each), ...stage.parameters }),
       shrinks,
     });
-    return { failures, notes: notes.filter((note) => !ABOUT_THE_SKELETON.test(note)) };
+    return outcomeOf(report);
   };
   return { stage, name: "random runs", run };
 }
@@ -77,8 +79,16 @@ export function randomRunsOf(stage: Stage, runs = stage.runs, firstSeed = 1): La
 /** The test that makes the moves of an earlier failure. */
 export function replayOf(stage: Stage, schedule: Schedule): LabTest {
   const run = (program: Program) =>
-    withRealRestarts(inStage(program, stage), (subject) => replayReport(subject, schedule));
+    withRealRestarts(inStage(program, stage), (subject) => replayReport(subject, schedule)).then(
+      outcomeOf,
+    );
   return { stage, name: "the saved moves", run };
+}
+
+function outcomeOf({ failures, notes, [RUN_NOTES]: ofRuns = [] }: FuzzReport): TestOutcome {
+  // Each note on the whole search is a kind of its own.
+  const all = notes.map((text) => ofRuns.find((it) => it.text === text) ?? { kind: text, text });
+  return { failures, notes: all.filter(({ kind }) => !ABOUT_THE_SKELETON.includes(kind)) };
 }
 
 /** The lab has its own checks of timers, and its scenarios demand what each stage must do. */

@@ -1,4 +1,5 @@
 /** Fits the words of a failure to one student. */
+
 import type { Counterexample } from "../../fuzz/targets/adapter/counterexample/counterexample.ts";
 import type { Language } from "./languages.ts";
 
@@ -12,7 +13,6 @@ const RULES_OF_FIELDS: Readonly<Record<string, readonly [rule: string, demand: s
     "{snapshotTerm} must be the term of the last entry in the snapshot (§7).",
   ],
 };
-const WRONG_FIELD = /By the earlier lines and the messages, (.+?) is (.+?)\. This line has (.+)\./;
 
 /**
  * Spells the names in braces as the student's language does.
@@ -50,9 +50,9 @@ function inFieldsOfSkeleton(
   counterexample: Counterexample,
   spell: Language["spell"],
 ): Counterexample {
-  const { property, explanation, firstWrongStep: step } = counterexample;
-  const [, field, right, wrong] = WRONG_FIELD.exec(explanation) ?? [];
-  if (field === undefined || step === null) return counterexample;
+  const { property, wrongValue, firstWrongStep: step } = counterexample;
+  if (step === null || wrongValue === undefined) return counterexample;
+  const { part: field, right, wrong } = wrongValue;
   const [rule = property, demand = ""] = RULES_OF_FIELDS[property] ?? [];
   const name = /^\w+$/.test(field) ? spell(field) : field;
   return {

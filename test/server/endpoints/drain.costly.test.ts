@@ -72,7 +72,7 @@ test("a command that crosses the stop on its way is known not to have run", asyn
   isHeld = true;
   const answer = connection.request("propose", "late", 20_000);
   await server.stop();
-  expect(await answer).toEqual({ status: "refused", reason: STOPPING });
+  expect(await answer).toEqual({ status: "refused", reason: STOPPING, code: "stopping" });
   expect(machine.commands).toEqual([]);
 });
 
@@ -121,7 +121,7 @@ test("an HTTP request whose body is still arriving is answered", async () => {
 });
 
 test("a stopping server redirects only if it knows another leader", () => {
-  const stopping = { status: "refused", reason: STOPPING } as const;
+  const stopping = { status: "refused", reason: STOPPING, code: "stopping" } as const;
   const unknown = { status: "unknown", reason: STOPPING } as const;
   const knows = { otherLeader: () => "s1" };
   expect(redirectIfStopping(stopping, knows)).toEqual({ status: "notLeader", leader: "s1" });

@@ -9,7 +9,10 @@ import {
 } from "../../../src/teach/lab/side-by-side.ts";
 import type { Stage } from "../../../src/teach/lab/stages.ts";
 
-const passed = (...notes: string[]): Trial => ({ kind: "passed", notes });
+const passed = (...texts: string[]): Trial => ({
+  kind: "passed",
+  notes: texts.map((text) => ({ kind: text, text })),
+});
 const INVALID: Trial = { kind: "invalid", message: "That is no JSON." };
 
 /** Four stages with two tests each. The third is the longest. */

@@ -54,7 +54,9 @@ describe.each<[string, (applied: Line, hash: string) => Line]>([
         verdict: "certified",
         result: {
           notes: expect.arrayContaining([
-            expect.stringMatching(/OneStatePerIndex.*stateDigest=zork/),
+            expect.objectContaining({
+              text: expect.stringMatching(/OneStatePerIndex.*stateDigest=zork/),
+            }),
           ]),
         },
         proposal: ["applied.stateDigest=zork"],

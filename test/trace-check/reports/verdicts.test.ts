@@ -88,7 +88,10 @@ describe("PASSED", () => {
     values: 1000,
     unread,
     readAs: [{ place: "state", logged: "voted_for", name: "votedFor" }],
-    notes: ["first", "second", "third\nPASSED", "fourth", "fifth"],
+    notes: ["first", "second", "third\nPASSED", "fourth", "fifth"].map((text) => ({
+      kind: text,
+      text,
+    })),
     allowed: [{ rule: "IsMajority", count: 0, first: null }],
   });
 

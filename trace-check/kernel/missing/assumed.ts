@@ -20,11 +20,12 @@ import { LateSends } from "./late-sends.ts";
 import { isReachable } from "./reachable.ts";
 
 /** These reasons come last. With one of them, all steps and lines of a certificate are right. */
-export const NO_WITNESS = {
+const NO_WITNESS = {
   start: "the certificate assumes a leader or a commit without its quorum",
   gap: "the certificate needs more lines than are lost before this one",
   term: "the server still works in this term, and the certificate lets it leave that term in missing lines",
 } as const;
+const LACKS_WITNESS = { lacksWitness: true } as const;
 
 export class Assumptions {
   /** Whether the certificate has a past from before the first line. */
@@ -161,10 +162,10 @@ export class Assumptions {
   finish(): Assumed | undefined {
     need(this.#inGap.size === 0, NOTHING_IS_LOST);
     need(this.#areVotersLogged, "the start has voters that neither the header nor a line has");
-    need(this.#isReachable, NO_WITNESS.start);
+    need(this.#isReachable, NO_WITNESS.start, LACKS_WITNESS);
     Object.assign(this.#lines.place, this.#overfull ?? this.#overdue);
-    need(this.#overfull === undefined, NO_WITNESS.gap);
-    need(this.#overdue === undefined, NO_WITNESS.term);
+    need(this.#overfull === undefined, NO_WITNESS.gap, LACKS_WITNESS);
+    need(this.#overdue === undefined, NO_WITNESS.term, LACKS_WITNESS);
     return this.#describe();
   }
 

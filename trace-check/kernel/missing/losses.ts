@@ -21,11 +21,11 @@ import { Ceiling } from "./ceiling.ts";
 /** A reply finds its request among at least this many of the last ids. */
 const KEPT_IDS = 4096;
 
-export const LACKS_ENTRY =
+const LACKS_ENTRY =
   "this message needs an entry that no logged request has brought, " +
   "and the server's earlier pre-vote or rejection shows a log without it";
 
-const SHORTENED = { ...LASTING, cause: "shortenedLog" } as const;
+const SHORTENED = { ...LASTING, cause: "shortenedLog", lacksWitness: true } as const;
 
 /** A request of a leader that a server has received. */
 interface Request {

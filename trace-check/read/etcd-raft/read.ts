@@ -50,7 +50,7 @@ export function* decodeEtcd(sections: readonly Section[], again = sections) {
       yield events.flatMap((event) => atLine(file, event.line, () => decoder.take(event)) ?? []);
     }
     const lost = `${counted(decoder.lostLines, "line")} not checked: a crash came before the steps were stored or sent`;
-    if (decoder.lostLines > 0) notices.add(`${file}: ${lost}`);
+    if (decoder.lostLines > 0) notices.add({ kind: "lostLines", place: file, text: lost });
   }
   const header: HandlerHeader = {
     servers: [...new Set([...survey.names, ...voters])],

@@ -42,7 +42,10 @@ export async function* linesOf(source: Source, notices?: Notices): AsyncGenerato
   const lines: TextLine[] = [];
   let line = 0;
   const noteLoss = (what: string) =>
-    notices?.add(`${source.file}: ${what} ${LOSS}`, "lostCharacters");
+    notices?.add(
+      { kind: "lostCharacters", subject: what, place: source.file, text: `${what} ${LOSS}` },
+      "lostCharacters",
+    );
   let encoding: ReturnType<typeof encodingOf> = "utf-8";
   const splitter = new LineSplitter((whole, hasEnd) => {
     if (encoding !== "utf-8" && hidesUtf8(whole, encoding)) throw twoEncodings();

@@ -1,9 +1,11 @@
 /** Finds the lines of a trace in a program's log, where the decoder has found no header. */
+
+import { FormatError } from "../../../src/trace/error.ts";
 import { isObject } from "../../kernel/read/json.ts";
 import { cutSuffix, findObjectStart } from "./framing.ts";
 import { linesOf } from "./lines.ts";
 import type { Source } from "./source.ts";
-import { invalid, NeedsUnpacking } from "./traces.ts";
+import { NeedsUnpacking, TraceOfEtcd } from "./traces.ts";
 
 /** The format's name in a header, also inside a quoted string. */
 export const HEADER_TEXT = /format\\*"\s*:\s*\\*"lockstep-raft-(wire|handlers|trace)\\*"/;
@@ -65,7 +67,8 @@ export async function requireNoHiddenHeader(source: Source): Promise<void> {
       }
       if (isEventOfEtcd(record, { isFirst: !followsRecords })) {
         const problem = "this is a trace of etcd's raft";
-        invalid({ file: source.file, line }, "", problem, "Add the option --from etcd-raft");
+        const fault = new FormatError("", problem, "Add the option --from etcd-raft");
+        throw new TraceOfEtcd(source.file, line, fault);
       }
       // Then the file is a later part of a trace, and the decoder asks for the first.
       if (isTraceLine(record)) return;

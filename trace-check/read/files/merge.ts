@@ -75,10 +75,11 @@ export function executionOf<Line extends OrderedLine = StepLine>(
   const loggedBy = new Map(headers.map(({ server = "", variables }) => [server, variables]));
   const missing = servers.filter((server) => !loggedBy.has(server));
   const order = orderOfSteps<Line>(name, servers, missing);
-  const notes = missing.map(
-    (server) =>
-      `${name}: there is no file of ${server}, and no other server received a message from it`,
-  );
+  const notes = missing.map((server) => ({
+    kind: "missingFile",
+    place: name,
+    text: `there is no file of ${server}, and no other server received a message from it`,
+  }));
   return { trace: { name, header, loggedBy }, order, notes };
 }
 

@@ -1,4 +1,8 @@
 /** A remark in a report. It is data until it is printed, so a new wording changes no report's choice. */
+import type { TraceFormatError } from "../../../src/trace/error.ts";
+
+/** The command that a note names. */
+export const VERIFY_BY_TLC = "lockstep verify --engine tlc";
 
 /** By kind: the words of each note that a short report treats in its own way. */
 const WORDS = {
@@ -10,6 +14,7 @@ const WORDS = {
   unlistedServers: "not listed in the header, so they count only once a configuration names them",
   indexesFromZero: "its indexes count from 0: they are one more in this report",
   placeholderEntry: "its entry of term 0 is left out: indexes are one less in this report",
+  tlcNeedsVerify: `TLC has not checked the wire traces. For that, add --certificate FILE, and run ${VERIFY_BY_TLC}`,
   unknownType:
     "a message of an unknown type shows what happened before what, which is evidence for reads. " +
     "It carries no entries and acknowledges none. If it carries entries, " +
@@ -26,12 +31,43 @@ export interface TypedNote {
   readonly names?: readonly string[];
 }
 
-/** A remark that is not a failure. A plain text gets no special treatment. */
-export type Note = string | TypedNote;
+/** Any other note. Its writer gives it the words. */
+export interface WrittenNote {
+  /** One name for each sentence, such as `gapInSeq`. */
+  readonly kind: string;
+  /** What it is about, if notes of this kind are to be shown apart by that. */
+  readonly subject?: string;
+  /** The file or the line. Left out if the note is about the whole run. */
+  readonly place?: string;
+  readonly text: string;
+}
+
+/** A remark that is not a failure. */
+export type Note = TypedNote | WrittenNote;
 
 /** The note in one line. */
 export function noteText(note: Note): string {
-  if (typeof note === "string") return note;
-  const { kind, place, names } = note;
-  return [place, WORDS[kind], names?.join(", ")].filter(Boolean).join(": ");
+  return note.place ? `${note.place}: ${noteWords(note)}` : noteWords(note);
+}
+
+/** The note without its place. */
+export function noteWords(note: Note): string {
+  if ("text" in note) return note.text;
+  return [WORDS[note.kind], note.names?.join(", ")].filter(Boolean).join(": ");
+}
+
+/** Notes with the same key say the same, but for their places, numbers and names. */
+export function classifyNote(note: Note): string {
+  return "subject" in note ? `${note.kind} ${note.subject}` : note.kind;
+}
+
+/** A question that does not stop the check. */
+export function noteQuestion(question: TraceFormatError): WrittenNote {
+  const { file, line, field, problem, remedy, cause } = question;
+  return {
+    kind: "question",
+    subject: typeof cause === "string" ? cause : field,
+    place: line === 0 ? file : `${file}:${line}`,
+    text: `${field && `${field}: `}${problem}. ${remedy}`,
+  };
 }

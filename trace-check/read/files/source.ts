@@ -2,6 +2,7 @@
 
 import { isGzip } from "../../../src/support/encodings.ts";
 import { errorText } from "../../../src/support/unknown.ts";
+import type { Note } from "./note.ts";
 import { invalid, NeedsUnpacking, WHOLE_FILE } from "./traces.ts";
 
 /** A file, or bytes in memory under a name. It can be read more than once. */
@@ -47,6 +48,10 @@ export function invalidGzip(file: string, error: unknown): never {
 }
 
 /** The notice for a compressed file that ends too early. */
-export function incompleteGzipNotice(file: string): string {
-  return `${file}: the compressed file is incomplete, so only its beginning was read: let its writer close it, or copy it again`;
+export function incompleteGzipNotice(file: string): Note {
+  return {
+    kind: "incompleteGzip",
+    place: file,
+    text: "the compressed file is incomplete, so only its beginning was read: let its writer close it, or copy it again",
+  };
 }

@@ -56,6 +56,9 @@ export interface LoadedTrace {
   readonly mistake?: LoggingMistake | null;
 }
 
+/** Marks the report of a `TraceOfEtcd`. As a symbol, it stays out of the JSON report. */
+export const IS_OF_ETCD = Symbol("a trace of etcd's raft");
+
 /** A file that is not a valid trace: where the error is, what is wrong, and what to do. */
 export interface MalformedTrace {
   readonly file: string;
@@ -84,7 +87,12 @@ export interface MalformedTrace {
   readonly isInternal?: true;
   /** True if the trace is valid, and has nothing to check. */
   readonly isQuiet?: true;
+  /** @internal */
+  readonly [IS_OF_ETCD]?: true;
 }
+
+/** The error for a trace of etcd's raft that is read as one of ours. */
+export class TraceOfEtcd extends TraceFormatError {}
 
 /** The error for a trace that was understood, and has nothing to check. */
 export class QuietTrace extends TraceFormatError {
@@ -121,6 +129,7 @@ export function malformedBy(error: unknown, name: string): MalformedTrace {
       ...(typeof cause === "string" && { cause }),
       ...(kind && { kind }),
       ...(error instanceof QuietTrace && { isQuiet: true }),
+      ...(error instanceof TraceOfEtcd && { [IS_OF_ETCD]: true }),
     };
   }
 

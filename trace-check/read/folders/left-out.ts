@@ -6,6 +6,7 @@ import { statsOf } from "../../../src/support/folders.ts";
 import { TraceFormatError } from "../../../src/trace/error.ts";
 import { fieldsOf } from "../files/fields.ts";
 import { HEADER_TEXT } from "../files/logs.ts";
+import type { Note } from "../files/note.ts";
 import { firstValueOf } from "../files/sections.ts";
 import { isArchiveName, mayHoldTrace } from "./archives.ts";
 import type { Finding } from "./evidence.ts";
@@ -53,7 +54,12 @@ export async function describeLeftOut(
   }
 
   const notes = whole.map(
-    (file) => `${file}: not read, but it has the header of a trace. To check it, name ${file}`,
+    (file): Note => ({
+      kind: "unreadTrace",
+      subject: file,
+      place: file,
+      text: `not read, but it has the header of a trace. To check it, name ${file}`,
+    }),
   );
   const rest = [...doubtful, ...others, ...copies];
   if (rest.length > 0) notes.push(describeOthers(folder, rest));
@@ -100,9 +106,14 @@ async function search(file: string, fits: (text: string) => boolean) {
   }
 }
 
-function describeOthers(folder: string, files: readonly string[]): string {
+function describeOthers(folder: string, files: readonly string[]): Note {
   const names = files.slice(0, MAX_NAMES).map((file) => relative(folder, file));
   if (files.length > MAX_NAMES) names.push("…");
   const unread = `${counted(files.length, "file")} not read, because of the name or without the header of a trace`;
-  return `${folder}: ${unread}: ${names.join(", ")}`;
+  return {
+    kind: "unreadFiles",
+    subject: names.join(),
+    place: folder,
+    text: `${unread}: ${names.join(", ")}`,
+  };
 }

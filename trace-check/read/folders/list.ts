@@ -4,6 +4,7 @@ import { readdirSync, realpathSync, statSync } from "node:fs";
 import { join, resolve, sep } from "node:path";
 import { identityOf, statsOf } from "../../../src/support/folders.ts";
 import { codeOf, reasonOf } from "../../../src/support/system-error.ts";
+import type { Note } from "../files/note.ts";
 import { hasTraceExtension, isTrace, isTraceInFolder } from "../files/recognize.ts";
 import type { Source } from "../files/source.ts";
 import type { MalformedTrace } from "../files/traces.ts";
@@ -54,7 +55,7 @@ export async function listTraces(
 /** Finds trace files, and collects what it has to report about the paths. */
 class FileLister {
   readonly malformed: MalformedTrace[] = [];
-  readonly notes: string[] = [];
+  readonly notes: Note[] = [];
   readonly unreadTraces = new Set<string>();
   readonly #options: MappingOptions;
 
@@ -94,7 +95,8 @@ class FileLister {
 
   /** A link such as `latest` leads to files that are read anyway. Any other may hide traces. */
   async #weighLink(link: string, folder: string): Promise<void> {
-    this.notes.push(`${link}: not read, because it is a link to a folder. Name it to check it`);
+    const text = "not read, because it is a link to a folder. Name it to check it";
+    this.notes.push({ kind: "linkToFolder", place: link, text });
     const [target = "", own = ""] = [link, folder].map((it) => join(realpathSync(it), sep));
     if (target.startsWith(own) || own.startsWith(target)) return;
 

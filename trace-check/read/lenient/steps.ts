@@ -125,8 +125,10 @@ export class StepReader {
     }
     const ignored = { kind: "notInFormat", names: [...this.#ignored] } as const;
     if (this.#converted.size > 0) {
-      const converted = `${file}: read as intended: ${[...this.#converted].join(", ")}`;
-      notices.add(this.#ignored.size > 0 ? `${converted}; ${noteText(ignored)}` : converted);
+      const converted = `read as intended: ${[...this.#converted].join(", ")}`;
+      const text = this.#ignored.size > 0 ? `${converted}; ${noteText(ignored)}` : converted;
+      const subject = [...this.#converted, ...this.#ignored].join();
+      notices.add({ kind: "readAsIntended", subject, place: file, text });
     } else if (this.#ignored.size > 0) notices.add({ ...ignored, place: file });
   }
 

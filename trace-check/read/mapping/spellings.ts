@@ -110,7 +110,10 @@ export class KnownSpellings implements Speller {
     // These have no file name, so that a report on many files shows them once.
     if (this.hasUnknownTypes) notices.add({ kind: "unknownType" });
     for (const { name } of this.libraries.used)
-      notices.add(`read with the names of ${name}`, "remark");
+      notices.add(
+        { kind: "libraryNames", subject: name, text: `read with the names of ${name}` },
+        "remark",
+      );
     return notices;
   }
 

@@ -1,6 +1,7 @@
 /** Explains why a trace diverges. The verdict comes from an engine, never from here. */
 import type { QuestionKind } from "../../../src/trace/error.ts";
 import type { TraceEvent, TraceMessage } from "../../../src/trace/format.ts";
+import { WRONG_VALUE, type WrongValue } from "../../diagnosis/wrong-value.ts";
 import type { FileLocation, LoadedTrace } from "../../read/files/traces.ts";
 import type { Divergence, Finding } from "../../search/steps/engine.ts";
 import type { ServerState } from "../../search/steps/plain-values.ts";
@@ -45,6 +46,8 @@ export interface Explanation
   extends Reasons,
     Pick<Divergence, "server" | "seq" | "action" | "kind">,
     Pick<Finding, "expected" | "actual"> {
+  /** @internal */
+  readonly [WRONG_VALUE]?: WrongValue;
   readonly trace: string;
   /** The Raft group, if the trace names one. */
   readonly group?: string;

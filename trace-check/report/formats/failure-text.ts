@@ -12,7 +12,7 @@ import { locationText } from "./certification.ts";
 import { describeStep, factsOf, listDifferences } from "./failure-facts.ts";
 import { printable } from "./result.ts";
 import { countOthers, nameRule } from "./rows.ts";
-import { listSections, paragraphsOf, reportSections } from "./sections.ts";
+import { listSections, paragraphsOf, type ReportSection, reportSections } from "./sections.ts";
 import { PLAIN, type Style } from "./summary.ts";
 
 /**
@@ -223,4 +223,18 @@ export function questionText(
 /** Paragraphs after a label. They may quote a trace. */
 export function labelled(label: string, paragraphs: readonly string[]): readonly string[] {
   return withLabel(label, paragraphs.map(printable));
+}
+
+/** Puts another text in place of one section of a failure's text, if it has that section. */
+export function replaceSection(
+  text: string,
+  label: ReportSection["label"],
+  write: () => string,
+): string {
+  const lines = text.split("\n");
+  const [head = "", indent = ""] = withLabel(label, ["", ""]);
+  const first = lines.findIndex((line) => line.startsWith(head));
+  if (first < 0) return text;
+  const count = 1 + [...lines.slice(first + 1), ""].findIndex((line) => !line.startsWith(indent));
+  return lines.toSpliced(first, count, write()).join("\n");
 }

@@ -3,8 +3,8 @@
 import { obtain } from "../../../src/support/collections.ts";
 import { byNumber, counted } from "../../../src/support/counted.ts";
 import { joined, someOf } from "../../../src/support/text.ts";
-import { type Note, noteText, type TypedNote } from "../../read/files/note.ts";
-import { type CheckResult, differenceText, printable } from "./result.ts";
+import { classifyNote, type Note, noteText, type TypedNote } from "../../read/files/note.ts";
+import { type CheckResult, noteDifference, printable } from "./result.ts";
 import { countOthers } from "./rows.ts";
 import { OWN_NAMES_ADVICE } from "./unread-advice.ts";
 
@@ -22,7 +22,7 @@ const NEEDED: readonly TypedNote["kind"][] = [
 ];
 
 function isOfKind(note: Note | undefined, kinds: readonly TypedNote["kind"][]): boolean {
-  return typeof note === "object" && kinds.includes(note.kind);
+  return kinds.some((kind) => kind === note?.kind);
 }
 
 /** Whether a note names the servers that have logged nothing. */
@@ -53,19 +53,14 @@ export function summarizeNotes(result: CheckResult): readonly string[] {
   ].map((note) => printable(`note  ${note}`));
 }
 
-/** Plain texts are the same if they differ only in their places and numbers. */
-function classifyNote(note: Note): string {
-  return typeof note === "string" ? note.replace(/^.*?: |\d+/g, "") : note.kind;
-}
-
 function describeGroup(notes: readonly Note[], result: CheckResult): string {
-  const [first = ""] = notes;
+  const first = notes[0] as Note;
   const more = countOthers(notes.length - 1);
-  if (typeof first === "string") return first.replace(": ", () => `${more}: `);
+  if (first.place === undefined) return noteText(first);
+  const place = `${first.place}${more}`;
+  if ("text" in first || first.names === undefined) return noteText({ ...first, place });
 
   const { kind, names } = first;
-  const place = `${first.place}${more}`;
-  if (names === undefined) return noteText({ kind, place });
 
   const where = result.rows.length > 1 ? `${place}: ` : "";
   if (kind === "silentServers") {
@@ -73,9 +68,7 @@ function describeGroup(notes: readonly Note[], result: CheckResult): string {
     return `${where}${joined(names)} logged nothing, so ${verb} not checked`;
   }
 
-  const all = new Set(
-    notes.flatMap((note) => (typeof note === "string" ? [] : (note.names ?? []))),
-  );
+  const all = new Set(notes.flatMap((note) => ("text" in note ? [] : (note.names ?? []))));
   const text = `${where}${noteText({ kind })}: ${someOf([...all])}`;
   return kind === "unknownNames" ? `${text}. ${OWN_NAMES_ADVICE}` : text;
 }
@@ -83,6 +76,6 @@ function describeGroup(notes: readonly Note[], result: CheckResult): string {
 function describeDifferences({ differences }: CheckResult): readonly string[] {
   const [first] = differences;
   if (first === undefined) return [];
-  if (differences.length === 1) return [differenceText(first)];
+  if (differences.length === 1) return [noteText(noteDifference(first))];
   return [`this Raft differs safely from the paper in ${differences.length} ways: add --verbose`];
 }

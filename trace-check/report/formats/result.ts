@@ -1,10 +1,9 @@
 /** The result of a check, and its verdict. */
 
-import { obtain } from "../../../src/support/collections.ts";
 import { counted } from "../../../src/support/counted.ts";
 import { noActions, type TraceAction } from "../../../src/trace/format.ts";
 import { type Basis, CORE_VARIABLES, emptyBasis, joinBases } from "../../read/basis.ts";
-import { type Note, noteText } from "../../read/files/note.ts";
+import { type Note, noteText, noteWords, type WrittenNote } from "../../read/files/note.ts";
 import type { MalformedTrace } from "../../read/files/traces.ts";
 import type { AllowedRule } from "../../search/safe-raft/allowed.ts";
 import { type Difference, NOTES } from "../../search/safe-raft/notes.ts";
@@ -220,24 +219,27 @@ export class Tally {
 }
 
 /** A safe difference as a note. */
-export function differenceText({ kind, file, line, server, count }: Difference): string {
+export function noteDifference({ kind, file, line, server, count }: Difference): WrittenNote {
   const [section, what] = NOTES[kind];
-  return `${file}:${line}: ${kind}, ${counted(count, "time")}: ${server} ${what} (Raft, section ${section})`;
+  const text = `${kind}, ${counted(count, "time")}: ${server} ${what} (Raft, section ${section})`;
+  return { kind, place: `${file}:${line}`, text };
+}
+
+function listNotes({ notes, differences }: CheckResult): readonly Note[] {
+  return [...notes, ...differences.map(noteDifference)];
 }
 
 /** All notes, a line each. */
-export function notesOf({ notes, differences }: CheckResult): readonly string[] {
-  return [...notes.map(noteText), ...differences.map(differenceText)].map(printable);
+export function notesOf(result: CheckResult): readonly string[] {
+  return listNotes(result).map(noteText).map(printable);
 }
 
 /** The notes for a terminal. One that many files share is printed once. */
 export function joinNotes(result: CheckResult): readonly string[] {
-  const byText = new Map<string, string[]>();
-  for (const note of notesOf(result))
-    obtain(byText, note.replace(/^.*?: /, ""), () => []).push(note);
-  return [...byText.values()].flatMap((all) =>
-    all.length <= 3 ? all : `${all[0]} (also in ${all.length - 1} more files)`,
-  );
+  return [...Map.groupBy(listNotes(result), noteWords).values()].flatMap((notes) => {
+    const all = notes.map(noteText).map(printable);
+    return all.length <= 3 ? all : `${all[0]} (also in ${all.length - 1} more files)`;
+  });
 }
 
 /** The warning for a pass that shows little, because the traces lack an election or a commit. */

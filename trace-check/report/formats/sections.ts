@@ -12,7 +12,7 @@ interface Sentence {
   readonly reason?: Reason;
 }
 
-interface ReportSection {
+export interface ReportSection {
   readonly label:
     | "design"
     | "why not"

@@ -2,6 +2,7 @@
 import { obtain } from "../../../src/support/collections.ts";
 import { createMarker } from "../../../src/support/keep-whole.ts";
 import { IS_SPEC_PROVED, UNPROVED_FIELDS } from "../../../src/tla/engine/unproved.ts";
+import { VERIFY_BY_TLC } from "../../read/files/note.ts";
 import { coverageGaps } from "../../search/steps/coverage.ts";
 import { isCoveredByProof, proofWarning } from "./allowed.ts";
 import { classifyFailure, explanationText, labelled, questionText } from "./failure-text.ts";
@@ -26,9 +27,9 @@ export const REPORT_VERSION = 1;
 
 /** The result as text for people: each cause once, then a summary. `layOut` breaks its lines. */
 export function textReport(result: CheckResult, style: Style = PLAIN, isVerbose = false): string {
-  // A question or a note may name any of these files.
-  const markFiles = createMarker(result.rows.flatMap(listFiles));
-  return markFiles(writeReport(result, style, isVerbose));
+  // A question or a note may name any of these.
+  const markNames = createMarker([...result.rows.flatMap(listFiles), VERIFY_BY_TLC]);
+  return markNames(writeReport(result, style, isVerbose));
 }
 
 function listFiles({ name, files = [], causes }: TraceRow): readonly string[] {

@@ -69,10 +69,12 @@ export function notesAtEnd(file: string, checker: CallChecker, notices: Notices)
     failure === null && about(silent, "silentServers"),
     about(unlisted, "unlistedServers"),
   ];
-  const ofPreVotes = [...checker.brokenPreVotes.values()].map(
-    ({ file, line, rule, text }) =>
-      `${file}:${line}: ${rule} of RaftPreVote.tla is broken: ${text}. That is safe, but it can cause needless elections`,
-  );
+  const ofPreVotes = [...checker.brokenPreVotes.values()].map(({ file, line, rule, text }) => ({
+    kind: "brokenPreVote",
+    subject: rule,
+    place: `${file}:${line}`,
+    text: `${rule} of RaftPreVote.tla is broken: ${text}. That is safe, but it can cause needless elections`,
+  }));
   return [
     ...notices.notes,
     ...own.flatMap((note) => (note ? { ...note, place: name } : [])),

@@ -132,8 +132,9 @@ export class PastOfCalls implements AssumedPast {
       server.hasLoggedReplies = false;
     } catch (error) {
       if (!(error instanceof LineFails)) throw error;
-      const why = error.fault.kind === "notEnabled" ? `: ${error.fault.guard.name} is false` : "";
-      const advice = why.includes("MayElect") ? `. ${SEED_VOTES}` : "";
+      const guard = error.fault.kind === "notEnabled" ? error.fault.guard.name : null;
+      const why = guard === null ? "" : `: ${guard} is false`;
+      const advice = guard === "MayElect" ? `. ${SEED_VOTES}` : "";
       invalid(
         call,
         "",

@@ -1,4 +1,6 @@
 /** What the survey of names gives to the later stages. */
+
+import type { Note } from "../../read/files/note.ts";
 import type { Assumption } from "../../verdict/assumptions.ts";
 import type { InvalidInput, Unknown } from "../../verdict/findings.ts";
 import type { Question } from "../../verdict/question.ts";
@@ -13,7 +15,7 @@ export interface Doubts {
   readonly unconfirmed: Question | null;
   /** What a pass assumes about the names that are not read. */
   readonly assumptions: readonly Assumption[];
-  readonly notes: readonly string[];
+  readonly notes: readonly Note[];
 }
 
 export interface Names<Result = unknown> extends Doubts {

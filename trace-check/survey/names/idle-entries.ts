@@ -9,6 +9,7 @@ import {
   readPath,
   writePath,
 } from "../../kernel/read/notation.ts";
+import type { WrittenNote } from "../../read/files/note.ts";
 import type { FileLocation } from "../../read/files/traces.ts";
 import type { Work } from "../../read/files/work.ts";
 import {
@@ -84,8 +85,9 @@ export function* doubtIdleEntries(
   };
 }
 
-function describe({ rule }: IdleEntry): string {
-  return `the setting ${rule.text} fits nothing in the trace`;
+function describe({ rule }: IdleEntry): WrittenNote {
+  const text = `the setting ${rule.text} fits nothing in the trace`;
+  return { kind: "idleSetting", subject: rule.text, text };
 }
 
 function ask(idle: IdleEntry, location: FileLocation): Question {
@@ -94,13 +96,13 @@ function ask(idle: IdleEntry, location: FileLocation): Question {
     const corrections = new Map([[idle.rule.text, correct(idle).text]]);
     return new Question(location, {
       cause: "wrongSetting",
-      problem: describe(idle),
+      problem: describe(idle).text,
       remedy,
       answer: { corrections },
     });
   }
 
-  const problem = `${describe(idle)}, and yet it changes how the trace is read`;
+  const problem = `${describe(idle).text}, and yet it changes how the trace is read`;
   return new Question(location, { cause: "wrongSetting", problem });
 }
 

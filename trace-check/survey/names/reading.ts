@@ -51,12 +51,27 @@ export function* chooseReading<Result>(
   // 5. Nothing rests on the guesses. With them, more values are compared.
   const entries = guesses.map(({ text }) => text).join(" ");
   if (guessed.result !== "certified")
-    return { trial: plain, notes: [`guessed, and not used because ${guessed.clause}: ${entries}`] };
+    return {
+      trial: plain,
+      notes: [
+        {
+          kind: "unusedGuesses",
+          subject: entries,
+          text: `guessed, and not used because ${guessed.clause}: ${entries}`,
+        },
+      ],
+    };
 
   const advice = file === undefined ? ". To confirm it, use --write-mapping" : "";
   return {
     trial: guessed,
-    notes: [`guessed, and the trace passes with and without it: ${entries}${advice}`],
+    notes: [
+      {
+        kind: "needlessGuesses",
+        subject: entries,
+        text: `guessed, and the trace passes with and without it: ${entries}${advice}`,
+      },
+    ],
   };
 }
 

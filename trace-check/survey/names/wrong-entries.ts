@@ -59,12 +59,13 @@ export function* doubtNumbers(
 
   const change = skipsTrials ? undefined : yield* findPassingChange(changes, trials);
   if (change !== undefined) {
-    const note = `compare ${name(change.keys())} with your code: with ${name(change.values())}, the trace would pass. If your mapping is right, the failure stands`;
-    return { notes: [note] };
+    const text = `compare ${name(change.keys())} with your code: with ${name(change.values())}, the trace would pass. If your mapping is right, the failure stands`;
+    return { notes: [{ kind: "passingMapping", subject: name(change.values()), text }] };
   }
 
-  const note = `compare ${name(odd.map(({ rule }) => rule))} with your code: many values do not fit the fields beside them`;
-  return { notes: odd.length === 0 ? [] : [note] };
+  const subject = name(odd.map(({ rule }) => rule));
+  const text = `compare ${subject} with your code: many values do not fit the fields beside them`;
+  return { notes: odd.length === 0 ? [] : [{ kind: "oddMapping", subject, text }] };
 }
 
 /** A wrong entry mostly shows in its first uses. So a late failure leaves room for few trials. */

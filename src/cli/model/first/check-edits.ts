@@ -22,7 +22,7 @@ import { NEXT } from "../../next-command.ts";
 import { duration } from "../../progress.ts";
 import type { ModelArguments } from "../arguments.ts";
 import { listAllowed, NO_HARM_FOUND } from "../early-signs.ts";
-import { announceIgnored, countsText, EVERY_PROPERTY_HOLDS, verdictText } from "../text.ts";
+import { announceIgnored, countsText, verdictText } from "../text.ts";
 import { decide, describeAnswer, listBroken } from "./answer.ts";
 import { findOtherChecks } from "./other-checks.ts";
 import { type Run, searchInTurn } from "./search.ts";
@@ -136,9 +136,10 @@ function describeRun(run: Run, runs: readonly Run[], isOnly: boolean, io: Comman
   const { model, verdict, broken, needless } = run;
   const note = `  Note: with your edit, these actions are never taken: ${needless.join(", ")}\n`;
   if (broken === null) {
-    const text = verdictText(model, verdict, isOnly, io) + (needless.length > 0 ? note : "");
     const lacksSome = listBroken(runs).length > 0;
-    return lacksSome ? text.replace(EVERY_PROPERTY_HOLDS, "the other properties hold") : text;
+    return (
+      verdictText(model, verdict, isOnly, io, { lacksSome }) + (needless.length > 0 ? note : "")
+    );
   }
   const result = verdict.result === "error" ? "has no value" : "is violated";
   const next = run.isRandom

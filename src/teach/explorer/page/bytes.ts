@@ -1,11 +1,16 @@
 /** `trace-check/read/files/bytes.ts` for a browser. The build puts this module in its place. */
-import { incompleteGzipNotice, invalidGzip, type Source } from "../../../../trace-check/browser.ts";
+import {
+  incompleteGzipNotice,
+  invalidGzip,
+  type Note,
+  type Source,
+} from "../../../../trace-check/browser.ts";
 import { isGzip } from "../../../support/encodings.ts";
 
 /** The decompressed bytes of a source. In a page, every source has its content in memory. */
 export async function* bytesOf(
   { file, content = new Uint8Array() }: Source,
-  notices?: { add(text: string): unknown },
+  notices?: { add(note: Note): unknown },
 ): AsyncIterable<Uint8Array> {
   yield isGzip(content) ? await gunzip(file, content, notices) : content;
 }
@@ -19,7 +24,7 @@ export async function rereadable(source: Source): Promise<Source> {
 async function gunzip(
   file: string,
   bytes: Uint8Array,
-  notices?: { add(text: string): unknown },
+  notices?: { add(note: Note): unknown },
 ): Promise<Uint8Array> {
   const compressed = new Blob([bytes as BlobPart]).stream();
   const reader = compressed.pipeThrough(new DecompressionStream("gzip")).getReader();

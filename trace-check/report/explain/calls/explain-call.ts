@@ -5,6 +5,7 @@ import type { TraceEvent, TraceMessage } from "../../../../src/trace/format.ts";
 import { messageData } from "../../../diagnosis/call-json.ts";
 import { diagnosisOf } from "../../../diagnosis/diagnosis.ts";
 import { findDesign } from "../../../diagnosis/find-design.ts";
+import { WRONG_VALUE } from "../../../diagnosis/wrong-value.ts";
 import type { LoadedTrace } from "../../../read/files/traces.ts";
 import type { CallChecker, Failure } from "../../../search/calls/checker.ts";
 import type { ServerState } from "../../../search/steps/plain-values.ts";
@@ -56,7 +57,7 @@ export function explainCall(
   // `asEvents` puts the failed call last.
   const position = loaded.trace.events.length - 1;
   const event = loaded.trace.events[position] as TraceEvent;
-  const [rule, facts, instead, fits] = diagnosisOf(checker, failure);
+  const [rule, facts, instead, fits, details] = diagnosisOf(checker, failure);
   // `--strict` asks for the paper's rule.
   const meaning = (fault.kind === "note" ? undefined : SAFE_MEANINGS.get(rule)) ?? words.get(rule);
   const { expected = null, actual = null } = comparedValues(fault) ?? {};
@@ -83,6 +84,7 @@ export function explainCall(
     findings,
     because: [{ name: rule, holds, meaning, facts }],
     instead,
+    ...(details?.wrongValue && { [WRONG_VALUE]: details.wrongValue }),
     ...(design && explainDesign(design)),
     hints: adviceFor(checker, failure, rule),
     ...allowAdvice(checker, failure, rule),

@@ -2,7 +2,7 @@
 
 import { diagnoseViolation } from "../../../diagnosis/diagnosis.ts";
 import { OUTCOME_PROPERTIES, type Violation } from "../../../violations/invariants/violation.ts";
-import { baseExplanation } from "../explain.ts";
+import { baseExplanation, type Explanation } from "../explain.ts";
 import { asLoneEvent } from "./as-events.ts";
 
 /**
@@ -26,7 +26,7 @@ export function explainHarm(
   const findings = [{ name: property, expected, actual }];
   const divergence = { ...event, event: 0, kind: "violated" as const, findings, decisions: [] };
 
-  const explanation = {
+  const explanation: Explanation = {
     ...baseExplanation(loaded, divergence, null, () => meaning),
     because: [{ name: property, holds: null, meaning, facts }],
     instead,

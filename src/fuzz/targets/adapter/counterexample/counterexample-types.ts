@@ -3,7 +3,7 @@
  * example, s2 votes for s1, restarts, and has no vote. The counterexample has these moves with
  * their results, the broken rule, and the texts of a schedule and a trace that repeat it.
  */
-import type { Explanation } from "../../../../../trace-check/index.ts";
+import type { Explanation, WrongValue } from "../../../../../trace-check/index.ts";
 import type { MoveText } from "./counterexample-moves.ts";
 import type { Drawing } from "./counterexample-recording.ts";
 
@@ -47,6 +47,12 @@ export interface Counterexample {
   readonly seed: number;
   readonly servers: number;
   readonly property: string;
+  /**
+   * The wrong part of a state, if the explanation is about one.
+   *
+   * @internal
+   */
+  readonly wrongValue?: WrongValue;
   readonly explanation: string;
   /** A name for `allow` that takes fewer failures than `property`, if there is one, such as `VoteIsFree@RequestVoteRequest`. */
   readonly narrowName?: string;

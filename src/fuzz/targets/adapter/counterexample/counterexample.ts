@@ -1,5 +1,5 @@
 /** The counterexample of another Raft: its failing run, described move by move. */
-import type { Explanation } from "../../../../../trace-check/index.ts";
+import { type Explanation, WRONG_VALUE } from "../../../../../trace-check/index.ts";
 import { excerpt, LONG_EXCERPT } from "../../../../support/text.ts";
 import { formatSchedule } from "../../../moves/schedule-file.ts";
 import { scheduleOf } from "../faults/replay.ts";
@@ -146,6 +146,9 @@ export async function counterexampleOf(world: AdapterWorld): Promise<Counterexam
   // A counterexample with harm is named after the broken rule. The harm has its own field.
   const property = trace.cause?.rule ?? violation?.property ?? "";
   const narrowName = findNarrowName(world, property);
+  // Another property may have failed before that step.
+  const isAboutStep = !likely && explained?.because[0]?.name === property;
+  const wrongValue = isAboutStep ? explained[WRONG_VALUE] : undefined;
   return {
     seed: world.seed,
     servers: world.hosts.length,
@@ -155,6 +158,7 @@ export async function counterexampleOf(world: AdapterWorld): Promise<Counterexam
     ...(narrowName !== undefined && { narrowName }),
     explanation:
       likely?.explanation ?? inMoves(trace.cause?.message ?? violation?.explanation ?? ""),
+    ...(wrongValue && { wrongValue }),
     harm: harmOf(world, moveAt, scheduleText, inMoves),
     ...(violation?.advice !== undefined && { advice: violation.advice }),
     moves,

@@ -41,9 +41,14 @@ function dropOwnLine(name: string): string {
   return name.replace(OWN_LINE, "");
 }
 
+/** The explanation of `NeverThrows`. What the program has thrown follows the first colon. */
+export function describeThrow(server: string, thrown: string): string {
+  return `${server} threw: ${thrown}`;
+}
+
 /** The message first, and then the frames from the innermost on. */
 function readLines(explanation: string): readonly string[] {
-  const lines = explanation.replace(/^\S+ threw: /, "").split("\n");
+  const lines = explanation.replace(/^[^:\n]*: /, "").split("\n");
   return lines[0]?.startsWith("Traceback") ? lines.toReversed() : lines;
 }
 

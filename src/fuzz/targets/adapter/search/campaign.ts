@@ -31,6 +31,7 @@ import {
   listNeverDone,
   type RequestCounts,
 } from "../world/checks/request-counts.ts";
+import { RUN_NOTES, type RunNote } from "../world/run-note.ts";
 import type { Subject } from "../world/world.ts";
 import { listAllowedDemands } from "./allowing.ts";
 import { joinCertificates, NONE_TRIED, type RunCertificates } from "./certified-runs.ts";
@@ -84,6 +85,12 @@ export interface FuzzReport {
   readonly features?: number;
   /** Safe differences from the paper, and what was not tried. */
   readonly notes: readonly string[];
+  /**
+   * Those of `notes` that single runs have made, with their kinds.
+   *
+   * @internal
+   */
+  readonly [RUN_NOTES]?: readonly RunNote[];
   /** What the runs reached, and what they did not. A replay has none. */
   readonly reach?: Reach;
   /** The allowed rules, and how often each was false. File names contain the seed of the run. */
@@ -151,7 +158,8 @@ export function adapterTarget(
   options: RunnerOptions,
 ): AdapterTarget {
   const totals = noTotals(subject);
-  const notes = new Map<string, string>();
+  const notes = new Map<string, RunNote>();
+  const listTexts = () => Array.from(notes.values(), ({ text }) => text);
   const reach = new ReachCounter(subject.offers);
   let hasDisk = false;
   let requests: RequestCounts = {};
@@ -168,8 +176,9 @@ export function adapterTarget(
       reach.add({ ...run, seed: plan.seed });
       requests = joinRequests(requests, run.requests);
       hasDisk ||= run.hasDisk;
-      for (const { kind, text } of run.notes) {
-        if (!notes.has(kind)) notes.set(kind, `${text} (in the run with seed ${plan.seed})`);
+      for (const note of run.notes) {
+        if (notes.has(note.kind)) continue;
+        notes.set(note.kind, { ...note, text: `${note.text} (in the run with seed ${plan.seed})` });
       }
 
       hasFailed ||= run.hasFailed;
@@ -180,14 +189,17 @@ export function adapterTarget(
       verdict: hasFailed ? "violated" : "holds",
       ...totals,
       requests,
-      notes: [...notes.values(), ...describeAllowed(totals)],
+      notes: [...listTexts(), ...describeAllowed(totals)],
       reach: reach.result(),
       failures: [],
     }),
     reportOf: (failures) => {
       // A failure may have ended the search before any server had a reason to write.
       if (!hasDisk && failures.length === 0)
-        notes.set("disk", 'No server was restarted, because no answer had "disk".');
+        notes.set("disk", {
+          kind: "disk",
+          text: 'No server was restarted, because no answer had "disk".',
+        });
 
       const neverDone = listNeverDone(subject.demands.workingOffers ? requests : {});
       if (failures.length === 0 && describeMostEnded(totals) !== null) {
@@ -214,12 +226,13 @@ export function adapterTarget(
         features: planner.corpus.features,
         requests,
         notes: [
-          ...notes.values(),
+          ...listTexts(),
           ...neverDone.questions,
           ...neverDone.notes,
           ...describeAllowed(totals),
           ...(failures.length === 0 ? describeUnusedPlaces(subject.allow ?? [], totals) : []),
         ],
+        [RUN_NOTES]: [...notes.values()],
         reach: reach.result(),
         ...(options.certifies && { certificates: hasFailed ? NONE_TRIED : certificates }),
         failures,

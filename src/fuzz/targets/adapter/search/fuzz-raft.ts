@@ -21,6 +21,7 @@ import { adaptFunction } from "../protocol/function-adapter.ts";
 import { defaultRunsFor, MAX_DEFAULT_RUNS } from "../protocol/offers.ts";
 import { type AdapterAnswer, type AdapterRequest, Interrupted } from "../protocol/protocol.ts";
 import { addReplay } from "../world/checks/checked-trace.ts";
+import { RUN_NOTES } from "../world/run-note.ts";
 import type { Subject } from "../world/subject.ts";
 import { adviseAllowing, findFaultInNames, withStoredNames } from "./allowing.ts";
 import {
@@ -144,9 +145,13 @@ async function searchRaft(
     if (!(error instanceof Interrupted)) throw error;
     return null;
   };
+  const reportOf = (failures: readonly Counterexample[]) => {
+    const { [RUN_NOTES]: _, ...report } = target.reportOf(failures);
+    return report;
+  };
   const reportRuns = (failures: readonly Counterexample[]) => {
     if (failures.length === 0) options.signal?.throwIfAborted();
-    const report = target.reportOf(failures);
+    const report = reportOf(failures);
     if (report.runs === 0) throw new Interrupted();
     const cut =
       report.runs < runs ? [`Only ${report.runs} of ${counted(runs, "run")} were made.`] : [];
@@ -157,7 +162,7 @@ async function searchRaft(
     const found = await search(target, limits).catch(finishEarly).catch(withReplay);
     if (found === null) return reportRuns([]);
 
-    const report = target.reportOf([found]);
+    const report = reportOf([found]);
     announce(found, report.runs);
     const failure = await explain(findOf(subject, found, harmMoves), target.planner.clusterOf);
     return { ...report, failures: [failure] };

@@ -15,6 +15,7 @@ import { AdapterError } from "../protocol/protocol.ts";
 import { OpenQuestion } from "../world/checks/checked-trace.ts";
 import type { RequestCounts } from "../world/checks/request-counts.ts";
 import { listRules } from "../world/checks/skips.ts";
+import type { RunNote } from "../world/run-note.ts";
 import type { AdapterWorld, Subject } from "../world/world.ts";
 import { certifyRun, type RunCertificates } from "./certified-runs.ts";
 
@@ -41,7 +42,7 @@ export interface RunSummary
   readonly ownOffers: readonly Offer[];
   readonly faults: FaultCounts;
   readonly requests: RequestCounts;
-  readonly notes: readonly { readonly kind: string; readonly text: string }[];
+  readonly notes: readonly RunNote[];
   /** Only if it was asked for. */
   readonly trace: string | null;
   /** Left out if the search does not certify, or can no longer pass. */
@@ -210,10 +211,8 @@ async function summarize(
   };
 }
 
-/** With the offer `preVotes`, the simulator reads the pre-votes that the checker has ignored. */
-function listNotes({ trace, offers, progressNotes }: AdapterWorld): RunSummary["notes"] {
-  const isWrong = (text: string) => offers.preVotes && text.endsWith("claim nothing: pre-votes");
-  return [...trace.notes().filter(({ text }) => !isWrong(text)), ...progressNotes];
+function listNotes({ trace, offers, progressNotes }: AdapterWorld): readonly RunNote[] {
+  return [...trace.notes({ readsPreVotes: offers.preVotes }), ...progressNotes];
 }
 
 /** What a run has reached before a move. Later runs go on from there in another way. */

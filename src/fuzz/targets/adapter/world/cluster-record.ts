@@ -18,10 +18,11 @@ import {
   showsNothing,
   withId,
 } from "../protocol/answer.ts";
+import { describeThrow } from "../protocol/exceptions.ts";
 import { readCommitQuorum, readWitnesses, updateOffers } from "../protocol/offers.ts";
 import type { AdapterOffers, ClientAnswer } from "../protocol/protocol.ts";
 import { ChangeRequests } from "./checks/change-requests.ts";
-import { NO_VERDICT, OpenQuestion, RunTrace } from "./checks/checked-trace.ts";
+import { askAboutRun, RunTrace } from "./checks/checked-trace.ts";
 import type { Demands } from "./checks/demands.ts";
 import type { AdvisedViolation, ExtraChecker } from "./checks/extra-checker.ts";
 import { StateMachines } from "./checks/machines.ts";
@@ -37,6 +38,7 @@ import { Members } from "./members.ts";
 import type { MoveRecord, Packet } from "./move-record.ts";
 import { ReadService } from "./read-service.ts";
 import { type ClientRequest, ClientRequests } from "./requests.ts";
+import type { RunNote } from "./run-note.ts";
 import { type Situation, SituationObserver } from "./situations.ts";
 import type { Senders, Subject } from "./subject.ts";
 import { TimerResets } from "./timer-resets.ts";
@@ -77,7 +79,7 @@ export class ClusterRecord {
   /** After `finish`: the allowed name that has ended the run early. The run has not failed then. */
   endedBy: string | undefined;
   /** What was not checked, or went wrong and was not counted as a failure. */
-  readonly progressNotes: { readonly kind: string; readonly text: string }[] = [];
+  readonly progressNotes: RunNote[] = [];
   /** Whether an answer had `disk`. A Raft without a disk is never restarted. */
   hasDisk = false;
   /** What the seed has chosen, as the adapter's first answer with `settings` has it. */
@@ -176,7 +178,7 @@ export class ClusterRecord {
     if (this.violation !== null) this.#endIfAllowed(trace.allowedCause);
 
     const slip = wrongMove !== null && this.violation === wrongMove && records.at(-1)?.slip;
-    if (slip) throw new OpenQuestion(`${NO_VERDICT}: ${slip}`);
+    if (slip) throw askAboutRun(slip);
   }
 
   #endIfAllowed(name: string | undefined): void {
@@ -217,7 +219,7 @@ export class ClusterRecord {
     this.settings ??= settings;
     if (answer.error) {
       const text = typeof answer.error === "string" ? answer.error : JSON.stringify(answer.error);
-      this.#takeException(record, `${host.id} threw: ${excerpt(text.trim(), LONG_EXCERPT)}`);
+      this.#takeException(record, describeThrow(host.id, excerpt(text.trim(), LONG_EXCERPT)));
       return true;
     }
     const before = host.state;

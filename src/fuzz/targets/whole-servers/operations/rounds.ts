@@ -29,6 +29,12 @@ const STATES = {
 
 type State = keyof typeof STATES;
 
+const WITH_VICTIM: readonly State[] = [
+  "one state machine is slow",
+  "one state machine hangs",
+  "a follower needs a snapshot",
+];
+
 class Round {
   readonly #operator: Operator;
   readonly #state: State;
@@ -188,8 +194,7 @@ export const ALL_OPERATIONS: Task = {
     await Promise.all(members.map((computer) => restart(operator, computer)));
     for (const state of world.random.shuffled(Object.keys(STATES) as State[])) {
       // Without its victim, a cluster of two has no majority.
-      const needsSpare = state.startsWith("one") || state.startsWith("a follower");
-      if (needsSpare && members.length < 3) continue;
+      if (WITH_VICTIM.includes(state) && members.length < 3) continue;
       await operator.expectService();
       await new Round(operator, state).run();
       await operator.expectService();

@@ -1,5 +1,9 @@
 /** The worker that checks dropped traces with the code of `lockstep check`. */
-import type { MalformedTrace, Source } from "../../../../../trace-check/browser.ts";
+import {
+  IS_OF_ETCD,
+  type MalformedTrace,
+  type Source,
+} from "../../../../../trace-check/browser.ts";
 import { checkForViewer, notesOf, recordingOfChecked } from "../../../../../trace-check/viewer.ts";
 import { type Embedded, embeddedSteps } from "../../model/embedded.ts";
 
@@ -13,10 +17,8 @@ export interface CheckedDrop {
 
 async function checkDrop(sources: readonly Source[]): Promise<CheckedDrop> {
   const asOurs = await checkForViewer(sources);
-  // A page has no options, so it follows the advice of trace-check/run/executions.ts itself.
-  const isOfEtcd = asOurs.result.malformed.some(({ message }) =>
-    message.includes("--from etcd-raft"),
-  );
+  // A page has no options, so it follows the advice of trace-check/read/files/logs.ts itself.
+  const isOfEtcd = asOurs.result.malformed.some((fault) => fault[IS_OF_ETCD]);
   const { checked, result } =
     isOfEtcd && !asOurs.checked ? await checkForViewer(sources, { from: "etcd-raft" }) : asOurs;
   const shown = checked

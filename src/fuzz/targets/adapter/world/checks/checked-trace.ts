@@ -1,11 +1,15 @@
 import {
   type AllowedRule,
   type Call,
-  differenceText,
+  classifyNote,
   type Explanation,
   HandlerChecker,
   HarmChecker,
   type LineFailure,
+  type Note,
+  noteDifference,
+  noteQuestion,
+  noteWords,
   Question,
   readWords,
 } from "../../../../../../trace-check/index.ts";
@@ -13,12 +17,12 @@ import { excerpt, LONG_EXCERPT } from "../../../../../support/text.ts";
 import { TraceFormatError } from "../../../../../trace/error.ts";
 import type { Violation } from "../../../../moves/violation.ts";
 import { AdapterError, writeExactly } from "../../protocol/protocol.ts";
+import type { RunNote } from "../run-note.ts";
 
 /** "off" only records: for runs that were checked before, and for the benchmark. */
 export type CheckMode = "safety" | "strict" | "off";
 
 const TRACE_NAME = "the run";
-const LOCATION_PREFIX = /^the run(:\d+)?: /;
 
 /** With late verdicts, this many lines are checked together. */
 const LINES_CHECKED_TOGETHER = 500;
@@ -37,12 +41,17 @@ interface Manner {
  */
 export class OpenQuestion extends AdapterError {}
 
-export const NO_VERDICT = "The run has no verdict";
+/** Such a question about one run, and not about a whole search. */
+export class RunQuestion extends OpenQuestion {}
 
-/** Rethrows the question of a run with the way to repeat that run. A worker keeps only its text. */
+/** The error for a run that has no verdict. */
+export function askAboutRun(question: string): RunQuestion {
+  return new RunQuestion(`The run has no verdict: ${question}`);
+}
+
+/** Rethrows the question of a run with the way to repeat that run. */
 export function addReplay(error: unknown, replay: string): never {
-  const isQuestion = error instanceof AdapterError && error.message.startsWith(NO_VERDICT);
-  throw isQuestion ? new OpenQuestion(`${error.message}\n${replay}`) : error;
+  throw error instanceof RunQuestion ? new RunQuestion(`${error.message}\n${replay}`) : error;
 }
 
 /**
@@ -166,20 +175,21 @@ export class RunTrace {
     return this.#checker?.notes ?? [];
   }
 
-  /** Safe differences from the paper, and notes on how the lines were logged. */
-  notes(): readonly { readonly kind: string; readonly text: string }[] {
+  /**
+   * Safe differences from the paper, and notes on how the lines were logged.
+   *
+   * @param readsPreVotes whether the simulator reads the pre-votes that the checker has ignored
+   */
+  notes({ readsPreVotes = false } = {}): readonly RunNote[] {
     const checker = this.#checker;
     if (checker === null) return [];
-    const notices = asAdapterError(() => checker.end()).map((text) =>
-      excerpt(text.replace(LOCATION_PREFIX, "")),
-    );
-    return [
-      ...checker.notes.map((note) => ({
-        kind: note.kind,
-        text: differenceText(note).replace(LOCATION_PREFIX, ""),
-      })),
-      ...notices.map((text) => ({ kind: text.split(":")[0] ?? "", text })),
-    ];
+    const notices = asAdapterError(() => checker.listNotes())
+      .filter((note) => !(readsPreVotes && ignoresOnlyPreVotes(note)))
+      .map((note) => ({ kind: classifyNote(note), text: excerpt(noteWords(note)) }));
+    const differences = checker.notes
+      .map(noteDifference)
+      .map(({ kind, text }) => ({ kind, text, isDifference: true }) as const);
+    return [...differences, ...notices];
   }
 
   async explain({ namesDesigns = true } = {}): Promise<Explanation | null> {
@@ -189,6 +199,10 @@ export class RunTrace {
   text(): string {
     return this.lines.map((line) => `${writeExactly(line)}\n`).join("");
   }
+}
+
+function ignoresOnlyPreVotes(note: Note): boolean {
+  return note.kind === "claimsNothing" && "names" in note && note.names?.join() === "pre-votes";
 }
 
 function violationOf(failure: LineFailure | null | undefined): Violation | null {
@@ -220,12 +234,8 @@ function asAdapterError<Result>(read: () => Result, lines: readonly object[] = [
       const stake = error.rulesAtStake
         ? ` If nothing is missing, it fails by ${error.rulesAtStake[0]}.`
         : "";
-      throw new OpenQuestion(
-        `${NO_VERDICT}: ${error.problem}.${stake} ${describeRemedy(error)}${place}`,
-      );
+      throw askAboutRun(`${error.problem}.${stake} ${describeRemedy(error)}${place}`);
     }
-    throw new AdapterError(
-      `The answer cannot be read: ${error.message.replace(LOCATION_PREFIX, "")}`,
-    );
+    throw new AdapterError(`The answer cannot be read: ${noteQuestion(error).text}`);
   }
 }

@@ -115,10 +115,10 @@ export class PreVoteRules {
 
     return broken
       .filter(({ rule }) => offers[OF_A_STICKY_LEADER.includes(rule) ? "stickyLeader" : "preVotes"])
-      .map(({ rule, text }) => {
+      .map(({ rule, text, raisesTerm }) => {
         const advice = `${PRE_VOTE_RULES[rule]} (${rule} in spec/extensions/RaftPreVote.tla)`;
         const violation = { property: rule, explanation: text, advice };
-        const isSendersTerm = host.state.term === sendersTerm && / to term /.test(text);
+        const isSendersTerm = host.state.term === sendersTerm && raisesTerm;
         return rule === "HandleQuestion" && isSendersTerm
           ? { ...violation, narrowName: SENDERS_TERM }
           : violation;
