@@ -5,7 +5,7 @@ import type { Log } from "../monitoring/log.ts";
 const ADVICE =
   "Let snapshot return the state. If the state can really be empty or unchanged, give the state machine mayBeEmpty: true";
 
-/** Why a snapshot is not used. Its beginning makes it final for clients: see `isFinal`. */
+/** Why a snapshot is not used. Its beginning makes it final for clients: see `decodeRejection`. */
 export const SUSPECTED_STUB = `the state machine's snapshot shows nothing of its commands, so it may be a stub. ${ADVICE}`;
 
 /** Why a leader delays a command. */
