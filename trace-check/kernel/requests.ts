@@ -50,6 +50,7 @@ export class Requests {
   readonly #routes: Route[][] = [];
   /** The request that was received last. */
   #last: Request | undefined;
+  #lastLogged: Message | undefined;
 
   constructor(format: Header["format"]) {
     this.#format = format;
@@ -99,6 +100,7 @@ export class Requests {
       step,
     };
     this.#last = request;
+    this.#lastLogged = logged;
     const { byId, byEnd, termsWithHeartbeat, termsAskedLate } = this.#route(server, from);
     if (message?.type === "Log") termsAskedLate.add(term);
     if (isFromLeader(request)) {
@@ -178,6 +180,8 @@ export class Requests {
   findAnswered(reply: Message, host: Host, received: readonly Message[]) {
     const own = this.#ofSameCall(reply, received);
     if (own === undefined) return this.#namedById(reply, host);
+    // A request from before the trace is never received here. So `own` is that of another line.
+    if (received.at(-1) !== this.#lastLogged) return [];
     return answersAnother(reply, own) ? undefined : [own];
   }
 

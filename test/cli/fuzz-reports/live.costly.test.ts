@@ -26,7 +26,7 @@ const COMMANDS: Readonly<Record<string, readonly string[]>> = {
   "core-error": ["--replay=missing.json"],
   "exec-pass": exec("", "--runs=2"),
   // Time decides whether the eleventh run gets a certificate.
-  "exec-uncertified": exec("forgets-vote", "--runs=4 --allow=VoteIsFree"),
+  "exec-uncertified": exec("forgets-vote", "--runs=10 --allow=VoteIsFree"),
   "exec-failure": exec("forgets-vote", "--seed=1"),
   "exec-table": exec("stays-candidate", "--runs=5 --keep-going"),
   "exec-replay-pass": exec("", "--replay=stays-candidate.schedule.json"),

@@ -170,4 +170,16 @@ export const TERMS: readonly Twins[] = [
       return run;
     },
   ],
+  [
+    "the rejection of a request from before the trace, while another server is in a later term",
+    "fallenTerm",
+    (isSafe) => {
+      const run = new Script("123", { lateStart: true });
+      run.copy(1, "23", 3, EMPTY, []).ask(2, 1, 4);
+      reject(run, run.append(1, 2, 3, EMPTY), { term: isSafe ? 4 : 2 });
+      const old = run.append(2, 3, 1, EMPTY);
+      run.lines.pop();
+      return toCalls(reject(run, old, { term: 3 }));
+    },
+  ],
 ];
