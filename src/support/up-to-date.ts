@@ -17,7 +17,7 @@ function findClone(): string | null {
 /** In a clone, builds a product if it is out of date. If that fails, it exits with a message. */
 export function renewInClone(product: Product): void {
   const root = findClone();
-  // The tests set LOCKSTEP_BUILT, so that an edit does not change the build while they run.
+  // Tests and benchmarks set LOCKSTEP_BUILT, so that an edit does not change the build while they run.
   if (root === null || root === process.env.LOCKSTEP_BUILT) return;
   createRequire(import.meta.url)(`${root}/tools/build/prepare.ts`).prepare(product);
 }

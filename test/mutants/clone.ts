@@ -1,4 +1,4 @@
-import { spawn } from "node:child_process";
+import { spawn, spawnSync } from "node:child_process";
 import {
   cpSync,
   linkSync,
@@ -49,7 +49,7 @@ export class Clone {
     symlinkSync(join(ROOT, "node_modules"), join(this.folder, "node_modules"), "junction");
   }
 
-  /** Does something while a defect is in the sources of the clone. Its tests then build it again. */
+  /** Does something while a defect is in the sources of the clone, and in its build. */
   async withDefect<Result>(
     defect: Pick<Defect, "name" | "planted">,
     act: () => Promise<Result>,
@@ -70,6 +70,8 @@ export class Clone {
       rmSync(join(this.folder, file));
       writeFileSync(join(this.folder, file), text);
     }
+    // Tests start the built programs, and their runner may outlive a defect.
+    spawnSync(process.execPath, ["tools/build/build.mjs"], { cwd: this.folder });
   }
 
   /** Runs a program of Node, and ends it with all that it started where it takes too long. */

@@ -28,7 +28,7 @@ test("only the files that have not passed on this code run again", () =>
     const resumeAfter = (edits: Record<string, string>) => {
       for (const [name, text] of Object.entries({ ...edits, ran: "" }))
         writeFileSync(join(cwd, name), text);
-      const command = [join(ROOT, "tools/scripts/long.mjs"), "--resume", "--reporter=dot"];
+      const command = [join(ROOT, "test/run/long-main.ts"), "--resume", "--reporter=dot"];
       const { status, stdout } = spawnSync(process.execPath, command, { cwd, encoding: "utf8" });
       const ran = [...readFileSync(join(cwd, "ran"), "utf8")].sort().join("");
       return `ran ${ran}, exit ${status}: ${stdout.trimEnd().split("\n").at(-1)}`;

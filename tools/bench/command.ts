@@ -9,7 +9,9 @@ import { integerOption } from "../../src/cli/options.ts";
 import { table } from "../../src/cli/progress.ts";
 import { isClone, requireClone } from "../../src/support/clone.ts";
 import { withCommas } from "../../src/support/counted.ts";
+import { packageFolder } from "../../src/support/environment.ts";
 import { suggestion } from "../../src/support/suggest.ts";
+import { renewInClone } from "../../src/support/up-to-date.ts";
 import { bagBenchmark } from "./bag.ts";
 import {
   type Benchmark,
@@ -170,6 +172,9 @@ export const benchCommand: Command = {
     for (const { name, needsClone } of benchmarks) {
       if (needsClone && positionals.length > 0) requireClone(`bench ${name}`);
     }
+    // The programs of a clone's sources start more slowly than those that users have.
+    renewInClone("package");
+    process.env.LOCKSTEP_BUILT = packageFolder();
     const results = [];
     for (const benchmark of benchmarks) {
       const { name } = benchmark;
