@@ -5,6 +5,7 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import { fuzzCommand } from "../../src/cli/fuzz/fuzz.ts";
 import { Simulator } from "../../src/fuzz/targets/whole-servers/simulator.ts";
 import type { Violation } from "../../src/fuzz/targets/whole-servers/world.ts";
+import { isLong } from "../sample.ts";
 import { runWithStreams } from "../support/run-with-streams.ts";
 import { makeTemporaryFolder } from "../temporary.ts";
 import { lockstepAgain } from "./program.ts";
@@ -29,10 +30,11 @@ test("our core keeps going, and each row replays", async () => {
 });
 
 test("whole servers make the same runs in workers, and end with the time", async () => {
-  const alone = await fuzz("--whole-servers", "--runs=2");
+  const servers = isLong ? ["--whole-servers"] : ["--whole-servers", "--servers=1"];
+  const alone = await fuzz(...servers, "--runs=2");
   expect(alone).toMatchObject({ verdict: "holds", runs: 2 });
-  expect(await fuzz("--whole-servers", "--runs=2", "--workers=2")).toEqual(alone);
-  expect((await fuzz("--whole-servers", "--for=1ms", "--workers=1")).runs).toBe(1);
+  expect(await fuzz(...servers, "--runs=2", "--workers=2")).toEqual(alone);
+  expect((await fuzz(...servers, "--for=1ms", "--workers=1")).runs).toBe(1);
 });
 
 test("whole servers get a row for each cause, the worst first", async () => {

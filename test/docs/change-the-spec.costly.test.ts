@@ -1,9 +1,14 @@
 /** Makes the edits of docs/change-the-spec.md in a copy of the clone, and runs its commands in order. */
 import { expect, test } from "vitest";
+import { isLong } from "../sample.ts";
 import { useCopiedClone } from "../tools/copied-clone.ts";
 import { followGuide } from "./change-the-spec.setup.ts";
 
-const { edit, lockstep } = useCopiedClone();
+const { edit, ...clone } = useCopiedClone();
+
+/** The ideas edit no code that `model` runs. */
+const lockstep = (command: string) =>
+  command.startsWith("model ") && !isLong ? clone.lockstepAgain(command) : clone.lockstep(command);
 
 /** None of these ideas is proved. */
 async function follow(...titles: readonly string[]) {
@@ -101,7 +106,7 @@ test("a variable of each type is followed, and a wrong value is found", {
   const changes = write((x, texts) => `server.${x} = ${texts[4]};`);
   edit("src/core/election.ts", /^export function timeout\(.*\{$/m, `$&${changes}`);
 
-  const right = await lockstep("fuzz --servers 3,5 --runs 20 --out traces");
+  const right = await lockstep(`fuzz --servers 3,5 --runs ${isLong ? 20 : 4} --out traces`);
   expect(right.stdout, right.stderr).toMatch(/^UNCERTIFIED {2}nothing went wrong/m);
   expect(await lockstep("check traces --allow unprovedSpec")).toMatchObject({ exitCode: 0 });
 

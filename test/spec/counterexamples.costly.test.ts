@@ -17,6 +17,7 @@ import { runTlc } from "../../src/tla/model-check/run-tlc.ts";
 import type { PrintedState } from "../../src/tla/model-check/tlc-report.ts";
 import { type ModelVerdict, verdictOnModel } from "../../src/tla/model-check/verdict.ts";
 import { TlcPool } from "../../src/tla/setup/tlc-pool.ts";
+import { sample } from "../sample.ts";
 import { makeTemporaryFolder } from "../temporary.ts";
 import { atMost, findChecker, TLC_MILLISECONDS } from "./checker.ts";
 import { counterexampleText } from "./counterexample-text.ts";
@@ -65,7 +66,9 @@ describe
   });
 
 describe.skipIf(typeof checker === "string").concurrent("with the rule in place again", () => {
-  for (const model of models) {
+  // Each of these is a whole search.
+  const all = models.filter(({ remembered }) => remembered !== undefined);
+  for (const model of isMeasuring ? all : sample(all, (_, position) => position % 4 === 0)) {
     const { remembered } = model;
     if (remembered === undefined) continue;
     test(

@@ -5,8 +5,9 @@ import { expect, onTestFinished, test } from "vitest";
 import { makeScratchFolder } from "../../src/support/scratch.ts";
 import { locateModelChecker } from "../../src/tla/model-check/check-model.ts";
 import { readManifest } from "../../src/tla/model-check/manifest.ts";
+import { SHORT_SEARCH_FLAGS } from "../../src/tla/setup/tlc-pool.ts";
 import { lockstepAgain, ROOT, runProgram } from "../cli/program.ts";
-import { sampled, thinned } from "../sample.ts";
+import { isLong, sampled, thinned } from "../sample.ts";
 import { warmSanyOf } from "../tla/parser/against-sany.ts";
 
 const README = readFileSync(join(ROOT, "spec", "README.md"), "utf8");
@@ -24,6 +25,8 @@ async function runJava(command: string, cwd: string): Promise<string> {
   copyFileSync(jar, join(cwd, "tla2tools.jar"));
   // Each TLC unpacks its standard modules into the temporary folder.
   const args = [`-Djava.io.tmpdir=${makeFolder()}`, ...command.split(" ").slice(1)];
+  // Only the long run has searches that gain from Java's optimiser.
+  if (!isLong) args.unshift(...SHORT_SEARCH_FLAGS);
   return (await runProgram(java, args, { cwd })).stdout;
 }
 
@@ -71,11 +74,14 @@ sampled<string>(OF_FIRST, (command) => command.endsWith("MCFirstFour"))(
   },
 );
 
-test.each([
-  ["currentTerm  = [s \\in Server ", "currentTerm  = [s \\in Server \\cup {Nil} "],
-  ["voteGranted |-> granted]", "voteGranted |-> granted, entries |-> 7]"],
-  ["leader |-> s]", "leader |-> s, more |-> 7]"],
-])("TypeInvariant rejects another form of %s", async (right, wrong) => {
+sampled(
+  [
+    ["currentTerm  = [s \\in Server ", "currentTerm  = [s \\in Server \\cup {Nil} "],
+    ["voteGranted |-> granted]", "voteGranted |-> granted, entries |-> 7]"],
+    ["leader |-> s]", "leader |-> s, more |-> 7]"],
+  ],
+  (_, position) => position === 1,
+)("TypeInvariant rejects another form of %s", async (right, wrong) => {
   const folder = copySpec();
   const file = join(folder, "Raft.tla");
   writeFileSync(file, readFileSync(file, "utf8").replace(right, wrong));

@@ -9,7 +9,7 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, expect, onTestFinished } from "vitest";
-import { ROOT, runProgram } from "../cli/program.ts";
+import { lockstepAgain, ROOT, runProgram } from "../cli/program.ts";
 import { makeTemporaryFolder } from "../temporary.ts";
 
 const FOLDERS = [
@@ -46,6 +46,13 @@ export function useCopiedClone() {
     /** Runs Node with further variables. */
     run,
     lockstep: (command: string) => node("bin/lockstep.mjs", ...command.split(" ")),
+    /** For `model` after edits of the spec alone. It runs the built program, in a warm process. */
+    lockstepAgain: (command: string) =>
+      lockstepAgain(command.split(" "), {
+        main: locate("dist/src/cli/main.js"),
+        cwd: folder,
+        env: { ...process.env, LOCKSTEP_BUILT: folder },
+      }),
     /** Replaces a text until the test ends. The result undoes that earlier. */
     edit(path: string, find: string | RegExp, replacement: string): () => void {
       const before = readFileSync(locate(path), "utf8");

@@ -2,11 +2,12 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { findWhyStale } from "../../src/support/stamps.ts";
+import { sampled } from "../sample.ts";
 import { useCopiedClone } from "./copied-clone.ts";
 
 const { edit, locate, lockstep, node, run } = useCopiedClone();
 
-const FUZZ = "fuzz --runs 20 --json";
+const FUZZ = "fuzz --runs 20 --servers 3 --json";
 const CHECK = "check spec/examples/election.ndjson";
 const breakVote = () => edit("src/core/rules.ts", "vote === message.from", "message.term > 0");
 
@@ -36,7 +37,7 @@ test("the compiled spec is out of date only after a change of what it was made f
   expect(findWhyStale(locate("."), "compiled spec")).toBeNull();
 });
 
-test.each(["src/core/rules.ts", "trace-check/kernel/replay.ts", "spec/Raft.tla"])(
+sampled(["src/core/rules.ts", "trace-check/kernel/replay.ts", "spec/Raft.tla"], (_, at) => at > 0)(
   "nothing in dist gives a verdict after a change of %s",
   async (path) => {
     edit(path, /$/, "\n");

@@ -169,7 +169,12 @@ describe.skipIf(!hasGo())("spec/examples/logger.go (left out where Go is absent)
     writeFileSync(join(folder, "go.mod"), "module example\n\ngo 1.27\n");
     writeFileSync(join(folder, "trace", "trace.go"), logger);
     writeFileSync(join(folder, "main.go"), GO_MAIN);
-    const env = { ...process.env, GOFLAGS: "-mod=mod", GOPROXY: "off", GOTOOLCHAIN: "local" };
+    const env = {
+      ...process.env,
+      GOFLAGS: "-mod=mod -trimpath",
+      GOPROXY: "off",
+      GOTOOLCHAIN: "local",
+    };
     execFileSync("go", ["vet", "./..."], { cwd: folder, env });
     const written = execFileSync("go", ["run", "."], { cwd: folder, env });
     const { header, events } = parseTrace(written, "go");

@@ -9,7 +9,7 @@ import { scheduleOf } from "../../../src/fuzz/targets/adapter/faults/replay.ts";
 import { adapterParameters, runSeed } from "../../../src/fuzz/targets/adapter/faults/run.ts";
 import { connectAdapter } from "../../../src/fuzz/targets/adapter/search/campaign.ts";
 import { DESIGN_NAMES } from "../../../trace-check/search/calls/cases.ts";
-import { chooseCount, SEED_OFFSET } from "../../sample.ts";
+import { chooseCount, SEED_OFFSET, sampled } from "../../sample.ts";
 import { runWithStreams } from "../../support/run-with-streams.ts";
 import { makeTemporaryFolder } from "../../temporary.ts";
 import { buildAdapter } from "./as-program.ts";
@@ -68,7 +68,9 @@ async function saveFailure(name: Switch, sizes = [3, 3, 5]) {
   return expect.fail("no run has failed");
 }
 
-test.each(DESIGN_NAMES.filter((name) => !NEVER_IN_A_SEARCH.includes(name)))(
+const DESIGNS = DESIGN_NAMES.filter((name) => !NEVER_IN_A_SEARCH.includes(name));
+
+sampled(DESIGNS, (_, position) => position % 4 === 0)(
   "the advice for %s gives exit code 0",
   async (name) => {
     const sizes = name.startsWith("soleVoter") ? [1] : [3, 3, 5];

@@ -7,6 +7,7 @@ import {
   runAdapterCampaign,
 } from "../../../src/fuzz/targets/adapter/search/campaign.ts";
 import { listNeverDone } from "../../../src/fuzz/targets/adapter/world/checks/request-counts.ts";
+import { sample } from "../../sample.ts";
 import type { Raft } from "./replays.ts";
 import { smallRaft } from "./small-raft.ts";
 
@@ -41,7 +42,7 @@ async function search(raft: Raft, firstVoters: number, runs = 60) {
   return await runAdapterCampaign(subject, { seed: 1, runs, parametersOf, shrinks: false });
 }
 
-describe.each([
+const BUGS = [
   [
     "forgets itself",
     () => smallRaft("forgets itself in its quorum", false),
@@ -55,24 +56,30 @@ describe.each([
     "QuorumKeepsLeader",
   ],
   ["keeps a follower's reads", answerReadsLate, 0, "ReadsNeedNoWrite"],
-])("a Raft that %s", (_, make, firstVoters, property) => {
-  test(`fails by ${property}, and only in a schedule with that phase`, async () => {
-    const { failures } = await search(make(), firstVoters);
-    expect(failures).toMatchObject([{ property }]);
+] as const;
 
-    const replay = failures[0]?.schedule ?? "";
-    await expect(fuzzRaft(make(), { replay })).rejects.toThrow(property);
+// The first two break the same rule.
+describe.each(sample(BUGS, (_, position) => position > 0))(
+  "a Raft that %s",
+  (_, make, firstVoters, property) => {
+    test(`fails by ${property}, and only in a schedule with that phase`, async () => {
+      const { failures } = await search(make(), firstVoters);
+      expect(failures).toMatchObject([{ property }]);
 
-    const older = JSON.parse(replay);
-    delete older.adapter.closingPhase;
-    for (const report of [
-      await fuzzRaft(correct(), { replay }),
-      await fuzzRaft(make(), { replay: JSON.stringify(older) }),
-      await fuzzRaft(make(), { replay, allow: [property] }),
-    ])
-      expect(report.verdict).toBe("holds");
-  });
-});
+      const replay = failures[0]?.schedule ?? "";
+      await expect(fuzzRaft(make(), { replay })).rejects.toThrow(property);
+
+      const older = JSON.parse(replay);
+      delete older.adapter.closingPhase;
+      for (const report of [
+        await fuzzRaft(correct(), { replay }),
+        await fuzzRaft(make(), { replay: JSON.stringify(older) }),
+        await fuzzRaft(make(), { replay, allow: [property] }),
+      ])
+        expect(report.verdict).toBe("holds");
+    });
+  },
+);
 
 test("a follower may reject its reads, unless it has served one before", async () => {
   /** Nobody writes, so a follower may serve a read from what it has applied. */

@@ -38,7 +38,7 @@ const LANGUAGES: Readonly<Record<string, Language>> = {
   javascript: { run: `${NODE} adapter.mjs` },
   go: {
     probe: "go version",
-    build: "go build -o adapter.exe adapter.go",
+    build: "go build -trimpath -o adapter.exe adapter.go",
     run: join(".", "..", "go", "adapter.exe"),
     isSlow: true,
   },

@@ -6,7 +6,7 @@ import { setTimeout as wait } from "node:timers/promises";
 import { beforeEach, describe, expect, it } from "vitest";
 import { LocalCluster } from "../../../src/fuzz/cluster/local-cluster.ts";
 import { lockstep, lockstepAgain, MAIN, ROOT } from "../../cli/program.ts";
-import { sampled } from "../../sample.ts";
+import { isLong, sampled } from "../../sample.ts";
 import { makeTemporaryFolder } from "../../temporary.ts";
 
 let folder: string;
@@ -21,6 +21,7 @@ describe("lockstep cluster", () => {
   it("loses nothing under chaos, and every step of every server is a step of the spec", async () => {
     const out = join(folder, "run");
     const args = ["cluster", "--chaos", "--seconds", "9", "--seed", "11", "--json"];
+    if (!isLong) args.push(...FEW);
     const { exitCode, stdout, stderr } = await lockstep([...args, "--out", out]);
     expect(exitCode, stdout + stderr).toBe(0);
     const result = JSON.parse(stdout);

@@ -3,6 +3,7 @@ import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { lockstepAgain } from "../../cli/program.ts";
+import { isLong, sample } from "../../sample.ts";
 import { run } from "../wire/folder.ts";
 import { createFolder } from "./project.ts";
 
@@ -13,17 +14,18 @@ function play(bug: string, seeds: string, options = {}, folder = createFolder())
 }
 
 test("a correct Raft is green, and the report says what it has seen", () => {
-  const { status, output, folder } = play("none", "1-6");
+  const runs = isLong ? 6 : 3;
+  const { status, output, folder } = play("none", `1-${runs}`);
   expect(status, output).toBe(0);
   expect(output).toContain(
-    "chaos: in 6 of 6 runs, a majority committed and each member caught up\n",
+    `chaos: in ${runs} of ${runs} runs, a majority committed and each member caught up\n`,
   );
   expect(output).toMatch(/chaos: clients saw \d+ acknowledged commands, \d+ reads, \d+ states\n/);
   expect(output).not.toMatch(/not checked|never {2}a snapshot/);
   expect(readdirSync(join(folder, "traces"))).toEqual([]);
 });
 
-test.for([
+const BUGS = [
   ["readWithoutConfirmation", "ReadIsFresh"],
   ["readBeforeFirstCommit", "ReadIsFresh"],
   ["answerBeforeCommit", "KeepsAnswer|ReadIsFresh"],
@@ -39,7 +41,12 @@ test.for([
   ["neverGoesBack", "FollowerAcceptsEntries"],
   ["repeatsSnapshot", "SnapshotIsInstalled"],
   ["onlyLeaderApplies", "FollowerApplies"],
-])("the bug %s is red by %s", ([bug = "", rule]) => {
+];
+
+/** The first bug of each rule. */
+const TRIED = sample(BUGS, ([, rule], at) => BUGS.findIndex((each) => each[1] === rule) === at);
+
+test.for(TRIED)("the bug %s is red by %s", ([bug = "", rule]) => {
   const { status, output } = play(bug, "1-24");
   expect(output).toMatch(new RegExp(`\nFAILED {2}.*\\((${rule})\\)`));
   expect(status).toBe(1);

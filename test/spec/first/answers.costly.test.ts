@@ -1,6 +1,7 @@
 /** The answers of `lockstep model First`, and its models of the extensions. Small budgets keep it quick. */
 import { beforeEach, expect, test } from "vitest";
 import { RANDOM_STEPS } from "../../../src/tla/model-check/first/random/random-search.ts";
+import { sampled } from "../../sample.ts";
 import { COMPILED, useEditedClone } from "./edited-clone.ts";
 import { REMOVED_RULES } from "./removed-rules.ts";
 import { SAFE_VARIANTS } from "./safe-variants.ts";
@@ -148,7 +149,7 @@ test("a property that nearly always means a mistake gets a warning before its op
   expect(stdout).toMatch(/To search longer, add --random-steps 2000000[\s\S]*--allow/);
 });
 
-test.each(["compiled", "tlc"])(
+sampled(["compiled", "tlc"], (engine) => engine === "compiled")(
   "an edit that costs a situation has no verdict: %s",
   async (engine) => {
     const watched = tla`WatchedNext == FirstNext \/ SnapshotMeetsShorterLog \/ SnapshotMeetsMatchingLog`;

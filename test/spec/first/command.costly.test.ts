@@ -4,7 +4,7 @@ import { useCopiedClone } from "../../tools/copied-clone.ts";
 
 const CALM = " --random-steps 0";
 
-const { edit, lockstep } = useCopiedClone();
+const { edit, lockstepAgain: lockstep } = useCopiedClone();
 const runModel = (name: string) =>
   lockstep(`model ${name} --engine compiled --workers 1${name.startsWith("First") ? CALM : ""}`);
 

@@ -6,6 +6,7 @@ import { digestOwnFiles } from "../../../src/tla/model-check/first/model-edits.t
 import { readManifest } from "../../../src/tla/model-check/manifest.ts";
 import { specFile, specFolders } from "../../../src/tla/setup/spec-folders.ts";
 import { ROOT } from "../../cli/program.ts";
+import { isLong } from "../../sample.ts";
 import { useCopiedClone } from "../../tools/copied-clone.ts";
 import { applyAll, define, type SpecEdit } from "./text-edits.ts";
 
@@ -13,6 +14,7 @@ export const COMPILED = "--engine compiled --workers 1";
 
 export function useEditedClone() {
   const clone = useCopiedClone();
+  const lockstep = isLong ? clone.lockstep : clone.lockstepAgain;
   const editSpec = (edit: SpecEdit): void => {
     for (const [module, steps] of Object.entries(edit)) {
       const path = relative(ROOT, specFile(`${module}.tla`));
@@ -46,10 +48,10 @@ export function useEditedClone() {
   };
   const answerFirst = async (edit: SpecEdit): Promise<{ answer: Answer; broken: string[] }> => {
     editSpec(edit);
-    const report = JSON.parse((await clone.lockstep(`model First ${COMPILED} --json`)).stdout);
+    const report = JSON.parse((await lockstep(`model First ${COMPILED} --json`)).stdout);
     // The engine does not run a model whose error may be its own. That is no verdict either.
     const isRejected = /is not run: .*to its UNCHANGED/s.test(report.error ?? "");
     return isRejected ? { answer: "no-verdict", broken: [] } : report;
   };
-  return { ...clone, editSpec, renewDigests, shrinkBudgets, answerFirst };
+  return { ...clone, lockstep, editSpec, renewDigests, shrinkBudgets, answerFirst };
 }

@@ -6,6 +6,7 @@ import { makeScratchFolder } from "../../../src/support/scratch.ts";
 import { readManifest } from "../../../src/tla/model-check/manifest.ts";
 import { readModules } from "../../../src/tla/setup/read-modules.ts";
 import { specFile, specFolders } from "../../../src/tla/setup/spec-folders.ts";
+import { sampled } from "../../sample.ts";
 import { runHere } from "../../tla/model-check/run-here.ts";
 
 const { folder, remove } = makeScratchFolder("lockstep-test-");
@@ -22,18 +23,18 @@ function run(module: string, configuration: string, ...flags: string[]) {
   return runHere(folder, ["Mine.cfg", ...engine, "--workers", "1", ...flags]);
 }
 
-test.each(["VoteIsFree <- ForgottenVoteIsFree", "TermIsStale <- ForgottenTermIsStale"])(
-  "a reduction does not pass with %s",
-  async (line) => {
-    const { code, stdout } = await run(
-      "EXTENDS MCSmoke, ForgottenRules",
-      `${SMALL_SMOKE}CONSTANT ${line}`,
-    );
+sampled(
+  ["VoteIsFree <- ForgottenVoteIsFree", "TermIsStale <- ForgottenTermIsStale"],
+  (_, at) => at === 0,
+)("a reduction does not pass with %s", async (line) => {
+  const { code, stdout } = await run(
+    "EXTENDS MCSmoke, ForgottenRules",
+    `${SMALL_SMOKE}CONSTANT ${line}`,
+  );
 
-    expect(stdout).toMatch(/a reduction that assumes Raft's rules.\n.*extend MCFirst/);
-    expect(code).toBe(1);
-  },
-);
+  expect(stdout).toMatch(/a reduction that assumes Raft's rules.\n.*extend MCFirst/);
+  expect(code).toBe(1);
+});
 
 test("a reduction passes with a bound", async () => {
   const bounded = `${SMALL_SMOKE}CONSTANT ReducedAppendNoOp <- NoEmptyEntry`;

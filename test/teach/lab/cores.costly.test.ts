@@ -3,6 +3,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { STAGES } from "../../../src/teach/lab/stages.ts";
+import { sample } from "../../sample.ts";
 import { type Files, firstFailure, replaced, solution } from "./first-failure.ts";
 import { IS_HERE, LONG, labFolders } from "./folders.ts";
 import { MISTAKES } from "./mistakes.ts";
@@ -10,7 +11,7 @@ import { MISTAKES } from "./mistakes.ts";
 const { cwd, lab, folderWith } = labFolders();
 
 /** One thread with several lanes, and workers. */
-const CORES = ["2", "3"];
+const CORES = sample(["2", "3"], (cores) => cores === "3");
 
 async function folderOf(files: Files, stages = ["elections", "replication"]): Promise<string> {
   const folder = await folderWith("python", files);

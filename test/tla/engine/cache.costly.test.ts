@@ -6,7 +6,7 @@ import { RefusedError } from "../../../src/tla/engine/errors.ts";
 import { parserInNode } from "../../../src/tla/parser/in-node.ts";
 import { UnreadError } from "../../../src/tla/parser/mistake.ts";
 import { resolveSpec } from "../../../src/tla/parser/modules.ts";
-import { listSeeds } from "../../sample.ts";
+import { listSeeds, sampled } from "../../sample.ts";
 import { randomModel } from "../compiler/random-models.ts";
 import { exploreEachWay, unanswered } from "./each-way.ts";
 import { smallModel } from "./small-models.ts";
@@ -197,13 +197,17 @@ describe("the cached code agrees with the plain code", () => {
     { ...each, form: "as a whole action", text: asWholeAction(each) },
   ]);
 
-  test.each(forms)("$name, $form", async ({ text, settings = "", kind, needsPlain = false }) => {
-    const model = await smallModel({ text, settings });
-    const { violation, distinctStates } = exploreEachWay(model);
-    expect(violation?.kind).toBe(kind);
-    expect(distinctStates).toBeGreaterThan(2);
-    expect(unanswered(model).plain > 0).toBe(needsPlain);
-  });
+  // The two forms take turns.
+  sampled(forms, (_, position) => position % 4 === 0 || position % 4 === 3)(
+    "$name, $form",
+    async ({ text, settings = "", kind, needsPlain = false }) => {
+      const model = await smallModel({ text, settings });
+      const { violation, distinctStates } = exploreEachWay(model);
+      expect(violation?.kind).toBe(kind);
+      expect(distinctStates).toBeGreaterThan(2);
+      expect(unanswered(model).plain > 0).toBe(needsPlain);
+    },
+  );
 
   test("on random models", { timeout: 3_600_000 }, async () => {
     const parser = await parserInNode();

@@ -1,6 +1,6 @@
 /** Runs of our core in other names. A library's need no file, and any others get a right proposal. */
 import { describe, expect, test } from "vitest";
-import { isLong } from "../../sample.ts";
+import { isLong, sampled } from "../../sample.ts";
 import { fullRun, type Line } from "../damage/correct-runs.ts";
 import { check } from "./outcome.ts";
 import { LIBRARIES, OWN_STYLES, spell } from "./styles.ts";
@@ -60,7 +60,9 @@ function addFault(lines: readonly Line[]): readonly Line[] {
 describe.each([true, false])("a wire trace: %s", (isWire) => {
   const runs = (isLong ? [1, 2, 3] : [2]).map((seed) => recordRun(seed, isWire));
 
-  test.each(Object.entries({ ...LIBRARIES, ...OWN_STYLES }))("%s", async (name, style) => {
+  // Each style gets one of the two formats.
+  const styles = Object.entries({ ...LIBRARIES, ...OWN_STYLES });
+  sampled(styles, (_, position) => position % 2 === Number(isWire))("%s", async (name, style) => {
     for (const safe of runs) {
       for (const lines of [safe, addFault(safe)]) {
         const expected = lines === safe ? "certified" : (await check(lines)).verdict;

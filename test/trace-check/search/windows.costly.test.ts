@@ -8,6 +8,7 @@ import { mapSections } from "../../../trace-check/read/mapping/canonical.ts";
 import { groupSectionsOf } from "../../../trace-check/run/executions.ts";
 import { createKernel } from "../../../trace-check/search/feed.ts";
 import { searchWire } from "../../../trace-check/search/wire/search.ts";
+import { sample } from "../../sample.ts";
 import { type Line, randomFrom } from "../damage/correct-runs.ts";
 import { fileOf, toSource } from "../kernel/run.ts";
 import { record } from "../record.ts";
@@ -75,7 +76,8 @@ test.each([true, false])(
 test("runs under faults are certified in each style, and most in one pass", async () => {
   const faults = { compactions: 40, changes: 40, timeouts: 15, crashes: 10 };
   const repeated: string[] = [];
-  for (let seed = 1; seed <= 3; seed++) {
+  const seeds = sample([1, 2, 3], (seed) => seed === 1);
+  for (const seed of seeds) {
     const trace = record({ seed, servers: 5, events: 2000, longestLog: 200, ...faults });
     const [header, ...run] = asWire(
       callsOfSteps([trace.header, ...trace.events]),
@@ -90,7 +92,7 @@ test("runs under faults are certified in each style, and most in one pass", asyn
       if (readings > 1 && name !== "with indexes from 0") repeated.push(`seed ${seed} ${name}`);
     }
   }
-  expect(repeated.length, `${repeated}`).toBeLessThanOrEqual(4);
+  expect(repeated.length, `${repeated}`).toBeLessThanOrEqual(seeds.length + 1);
 }, 300_000);
 
 test("a reply whose request the rules have forgotten costs a pass, and hides no fault", async () => {

@@ -1,6 +1,6 @@
 /**
- * TLC evaluates spec/checker/Wire.tla on the twins, and in the long run on damaged copies. The checker must find
- * the same rules false.
+ * TLC evaluates spec/checker/Wire.tla on twins for each rule, and in the long run on all twins and on
+ * damaged copies. The checker must find the same rules false.
  */
 
 import { readFile, writeFile } from "node:fs/promises";
@@ -17,7 +17,7 @@ import { WireReader } from "../../../trace-check/read/wire/read.ts";
 import { WireChecker } from "../../../trace-check/violations/wire/checker.ts";
 import { WIRE_RULES } from "../../../trace-check/violations/wire/rules.ts";
 import { runProgram } from "../../cli/program.ts";
-import { chooseCount, isLong, SEED_OFFSET, thin } from "../../sample.ts";
+import { chooseCount, isLong, SEED_OFFSET, sample, thin } from "../../sample.ts";
 import { type Line, randomFrom } from "../damage/correct-runs.ts";
 import { linesOf } from "../handlers/lines.ts";
 import { damaged } from "./damage.ts";
@@ -170,11 +170,15 @@ test("the wire checker gives the verdicts of spec/checker/Wire.tla", {
       damaged(run, randomFrom(SEED_OFFSET + 1000 * position + copy)),
     ),
   );
-  const checked: { lines: Line[]; rules: string[] }[] = [];
+  const read: { lines: Line[]; rules: string[] }[] = [];
   for (const lines of [...runs, ...copies]) {
     const rules = await byChecker(lines);
-    if (rules !== null) checked.push({ lines, rules });
+    if (rules !== null) read.push({ lines, rules });
   }
+  // The first trace for each set of broken rules, and the safe twin before it.
+  const isFirst = (at: number) =>
+    read.findIndex(({ rules }) => `${rules}` === `${read[at]?.rules}`) === at;
+  const checked = sample(read, (_, at) => isFirst(at) || isFirst(at + 1));
   const found = new Set<string>();
   for (let first = 0; first < checked.length; first += TRACES_PER_RUN) {
     const some = checked.slice(first, first + TRACES_PER_RUN);

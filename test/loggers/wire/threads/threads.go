@@ -4,6 +4,7 @@ package main
 import (
 	"cases/rafttrace"
 	"sync"
+	"time"
 )
 
 type Put struct {
@@ -74,6 +75,8 @@ func write(path, applied string) {
 				must(err)
 			}()
 		}
+		// On a busy machine, a loop without a pause writes a very long trace.
+		time.Sleep(100 * time.Microsecond)
 	}
 	threads.Wait()
 	threads.Add(1)

@@ -1,6 +1,7 @@
 """Writes the run that wire.costly.test.ts describes."""
 import dataclasses
 import threading
+import time
 
 from raft_trace import WireTrace, came_from, sent_to
 
@@ -32,6 +33,8 @@ def write(path, applied):
             if not trace.sent(life, sent_to("n1", RequestVoteArgs(1, 0, 0), id)):
                 return
             has_begun.set()
+            # On a busy machine, a loop without a pause writes a very long trace.
+            time.sleep(0.0001)
 
     call(1, RequestVoteArgs(1, 0, 0), RequestVoteReply(1, True))
     has_begun = threading.Event()

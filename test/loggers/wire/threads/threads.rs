@@ -38,6 +38,8 @@ fn write(path: &str, applied: &str) {
                 scope.spawn(|| trace.restarted("n3").unwrap());
             }
             id += 1;
+            // On a busy machine, a loop without a pause writes a very long trace.
+            std::thread::sleep(std::time::Duration::from_micros(100));
         }
     });
     append(2, 1);
