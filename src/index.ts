@@ -62,7 +62,6 @@ export type {
 } from "./server/settings/options.ts";
 export { AddressInUse, SettingError } from "./server/settings/settings.ts";
 export { startServer } from "./server/start-server.ts";
-export type { Operation, StoreAnswer, StoreOptions } from "./server/state-machine/index.ts";
 export {
   type AnyStateMachine,
   type AsyncStateMachine,
@@ -99,3 +98,4 @@ export type {
   Transport,
 } from "./server/transport/transport.ts";
 export { NoLeader, type WaitOptions } from "./server/wait-for-leader.ts";
+export type { Operation, StoreAnswer, StoreOptions } from "./store/index.ts";

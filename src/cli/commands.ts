@@ -118,7 +118,7 @@ export const COMMANDS: readonly ListedCommand[] = [
     common: ["config", "id", "cluster", "server", "folder", "http"],
     load: async () => {
       const { loadCompiled } = await import("./tune-v8.ts");
-      return (await loadCompiled(() => import("./serve/serve.ts"))).serveCommand;
+      return (await loadCompiled(() => import("../server/commands/serve/serve.ts"))).serveCommand;
     },
   },
   {
@@ -126,27 +126,27 @@ export const COMMANDS: readonly ListedCommand[] = [
     summary: "Read and change the store of a cluster.",
     use: SERVER,
     common: ["server", "config", "timeout"],
-    load: async () => (await import("./client/client.ts")).clientCommand,
+    load: async () => (await import("../server/commands/client/client.ts")).clientCommand,
   },
   {
     name: "restore",
     summary: "Found a cluster from a backup.",
     use: SERVER,
     common: ["config", "id", "cluster", "server", "folder"],
-    load: async () => (await import("./serve/restore.ts")).restoreCommand,
+    load: async () => (await import("../server/commands/serve/restore.ts")).restoreCommand,
   },
   {
     name: "recover",
     summary: "Bring a cluster back that has lost its majority for good.",
     use: SERVER,
-    load: async () => (await import("./recover/recover.ts")).recoverCommand,
+    load: async () => (await import("../server/commands/recover/recover.ts")).recoverCommand,
   },
   {
     name: "cluster",
     summary: "Run a cluster of processes under faults, and check it.",
     use: SERVER,
     common: ["servers", "seconds", "chaos"],
-    load: async () => (await import("./cluster/cluster.ts")).clusterCommand,
+    load: async () => (await import("../server/commands/cluster/cluster.ts")).clusterCommand,
   },
   {
     name: "start",

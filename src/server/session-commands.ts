@@ -1,6 +1,6 @@
 /** What SessionClient sends and SessionMachine answers, as text. */
 
-import { MAX_KEY_LENGTH } from "./state-machine/commands.ts";
+import { MAX_KEY_LENGTH } from "../store/commands.ts";
 
 /** The prefix of a session command. Other commands go to the state machine unchanged. */
 const MARK = "§session ";

@@ -1,4 +1,8 @@
 import type { Command, Index } from "../core/index.ts";
+import { DEFAULT_MAX_SESSIONS, type StoreOptions } from "../store/index.ts";
+import { FORGOTTEN, keepText, recallText } from "../store/kept-answers.ts";
+import { KeyedAnswers } from "../store/keyed-answers.ts";
+import { readLimit, Sessions } from "../store/sessions.ts";
 import { computeAnswerBytes } from "./heap-shares.ts";
 import { checkedAnswer, checkMachine, TEXTS } from "./machine/checks.ts";
 import { type FirstAnswer, FirstAnswers } from "./machine/first-answers.ts";
@@ -14,10 +18,6 @@ import {
 } from "./session-commands.ts";
 import { type Answered, SessionsReader, writeSessions } from "./session-text.ts";
 import { checkSettings, POSITIVE_INTEGER, type SettingsOf } from "./settings/settings.ts";
-import { DEFAULT_MAX_SESSIONS, type StoreOptions } from "./state-machine/index.ts";
-import { FORGOTTEN, keepText, recallText } from "./state-machine/kept-answers.ts";
-import { KeyedAnswers } from "./state-machine/keyed-answers.ts";
-import { readLimit, Sessions } from "./state-machine/sessions.ts";
 import type {
   AnyStateMachine,
   CommandContext,

@@ -1,17 +1,18 @@
 /** A snapshot of a SessionMachine: a prefix, the sessions as JSON, a line break, and the user's snapshot. */
-import type { FirstAnswer } from "./machine/first-answers.ts";
-import { MARKS } from "./machine/snapshot-marks.ts";
-import type { AnsweredKey } from "./state-machine/answered-keys.ts";
-import { JsonLists } from "./state-machine/json-lists.ts";
+
+import type { AnsweredKey } from "../store/answered-keys.ts";
+import { JsonLists } from "../store/json-lists.ts";
 import {
   FORGOTTEN,
   type KeptText,
   keepParsed,
   type Remembered,
   writeAnswers,
-} from "./state-machine/kept-answers.ts";
-import { keepList } from "./state-machine/packed-session.ts";
-import type { ListedSession, Sessions } from "./state-machine/sessions.ts";
+} from "../store/kept-answers.ts";
+import { keepList } from "../store/packed-session.ts";
+import type { ListedSession, Sessions } from "../store/sessions.ts";
+import type { FirstAnswer } from "./machine/first-answers.ts";
+import { MARKS } from "./machine/snapshot-marks.ts";
 
 /** What a SessionMachine remembers of a command. Only `answer` is part of its snapshot. */
 export interface Answered extends Partial<Omit<FirstAnswer, "answer">> {

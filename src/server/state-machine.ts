@@ -1,7 +1,7 @@
 import type { Command, Index } from "../core/index.ts";
+import { DEFAULT_MAX_SESSIONS, KeyValueStore, type StoreOptions } from "../store/index.ts";
 import { computeAnswerBytes } from "./heap-shares.ts";
 import { checkSettings, POSITIVE_INTEGER, type SettingsOf } from "./settings/settings.ts";
-import { DEFAULT_MAX_SESSIONS, KeyValueStore, type StoreOptions } from "./state-machine/index.ts";
 
 /** The context of a command. */
 export interface CommandContext {

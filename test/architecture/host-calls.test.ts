@@ -2,9 +2,9 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { REQUIRES } from "../../src/fuzz/targets/whole-servers/contract/arguments.ts";
 import { HOST_CALLS } from "../../src/prove/code-proof/host-contract.ts";
 import { calls } from "../../src/server/host/core-calls.ts";
+import { REQUIRES } from "../../src/server/simulator/contract/arguments.ts";
 import { filesUnder, ROOT } from "./import-graph.ts";
 
 test("the server imports the functions that change its core in one file", () => {

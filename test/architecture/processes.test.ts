@@ -24,7 +24,7 @@ const SOURCES = ["src", "trace-check", "tools"]
 
 test.for([
   // The simulated kernel replaces Node's function, and starts nothing.
-  [/child_process|node:cluster/, ["src/fuzz/targets/whole-servers/kernel.ts"]],
+  [/child_process|node:cluster/, ["src/server/simulator/kernel.ts"]],
   // The signal 0 only asks whether a process exists.
   [/taskkill|process\.kill\((?!\)|\w+, 0\))/, []],
   // The guard does not watch the processes of the next two.

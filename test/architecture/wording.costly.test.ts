@@ -82,14 +82,14 @@ const SYNTAX = {
  * The words are their subject.
  */
 const AS_AN_OPERATOR = {
-  "src/fuzz/cluster/processes/server-process.ts": 2,
-  "src/fuzz/targets/whole-servers/advice.ts": 4,
-  "src/fuzz/targets/whole-servers/computer.ts": 2,
-  "src/fuzz/targets/whole-servers/tasks/bad-disks.ts": 1,
-  "src/fuzz/targets/whole-servers/tasks/disasters.ts": 3,
-  "src/fuzz/targets/whole-servers/tasks/foreign-files.ts": 1,
-  "src/fuzz/targets/whole-servers/tasks/other-settings.ts": 1,
-  "src/fuzz/targets/whole-servers/tasks/stop-during-repair.ts": 1,
+  "src/server/cluster/processes/server-process.ts": 2,
+  "src/server/simulator/advice.ts": 4,
+  "src/server/simulator/computer.ts": 2,
+  "src/server/simulator/tasks/bad-disks.ts": 1,
+  "src/server/simulator/tasks/disasters.ts": 3,
+  "src/server/simulator/tasks/foreign-files.ts": 1,
+  "src/server/simulator/tasks/other-settings.ts": 1,
+  "src/server/simulator/tasks/stop-during-repair.ts": 1,
 };
 
 /**

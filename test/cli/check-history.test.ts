@@ -2,8 +2,8 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { checkCommand } from "../../src/cli/check/check.ts";
-import { History } from "../../src/fuzz/cluster/workload/history.ts";
-import type { StoreAnswer } from "../../src/server/state-machine/index.ts";
+import { History } from "../../src/server/cluster/workload/history.ts";
+import type { StoreAnswer } from "../../src/store/index.ts";
 import { makeTemporaryFolder } from "../temporary.ts";
 
 const folder = makeTemporaryFolder();

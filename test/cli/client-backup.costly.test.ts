@@ -2,9 +2,9 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { writeBackup } from "../../src/cli/client/backup.ts";
-import { freePorts } from "../../src/fuzz/cluster/network/ports.ts";
 import { KeyValueMachine, type NodeServer, StoreClient, startServer } from "../../src/index.ts";
+import { freePorts } from "../../src/server/cluster/network/ports.ts";
+import { writeBackup } from "../../src/server/commands/client/backup.ts";
 import { makeTemporaryFolder } from "../temporary.ts";
 
 let folder: string;

@@ -1,6 +1,6 @@
 import { afterEach, expect, test, vi } from "vitest";
-import { clientCommand } from "../../src/cli/client/client.ts";
 import { ClusterClient } from "../../src/server/client/cluster-client.ts";
+import { clientCommand } from "../../src/server/commands/client/client.ts";
 
 afterEach(() => {
   vi.restoreAllMocks();

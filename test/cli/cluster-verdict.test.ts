@@ -1,17 +1,17 @@
 /** What `lockstep cluster` reports about a run, and how it exits. */
 
 import { describe, expect, test } from "vitest";
-import { parseClusterArguments } from "../../src/cli/cluster/arguments.ts";
+import type { CommandIo } from "../../src/cli/command.ts";
+import { noChaos } from "../../src/server/cluster/chaos/injector.ts";
+import { History, type HistoryVerdict } from "../../src/server/cluster/workload/history.ts";
+import { parseClusterArguments } from "../../src/server/commands/cluster/arguments.ts";
 import {
   type CheckedRun,
   documentOf,
   exitCodeOf,
   summaryText,
   verdictOf,
-} from "../../src/cli/cluster/summary.ts";
-import type { CommandIo } from "../../src/cli/command.ts";
-import { noChaos } from "../../src/fuzz/cluster/chaos/injector.ts";
-import { History, type HistoryVerdict } from "../../src/fuzz/cluster/workload/history.ts";
+} from "../../src/server/commands/cluster/summary.ts";
 import { withoutMarks } from "../../src/support/keep-whole.ts";
 import { ACTIONS } from "../../src/trace/format.ts";
 import { emptyBasis, Tally } from "../../trace-check/index.ts";

@@ -2,7 +2,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test, vi } from "vitest";
 import { messageOf } from "../../src/cli/command.ts";
-import { explainFolderError } from "../../src/cli/serve/folder-errors.ts";
+import { explainFolderError } from "../../src/server/commands/serve/folder-errors.ts";
 import { makeTemporaryFolder } from "../temporary.ts";
 
 const folder = makeTemporaryFolder();

@@ -3,7 +3,7 @@ import { cpSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { build } from "esbuild";
 import { expect } from "vitest";
-import { freePorts } from "../../src/fuzz/cluster/network/ports.ts";
+import { freePorts } from "../../src/server/cluster/network/ports.ts";
 import { readDocument } from "../docs/documents.ts";
 import { ROOT, runProgram } from "./program.ts";
 

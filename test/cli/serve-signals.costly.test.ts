@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { freePorts } from "../../src/fuzz/cluster/network/ports.ts";
+import { freePorts } from "../../src/server/cluster/network/ports.ts";
 import { makeTemporaryFolder } from "../temporary.ts";
 import { MAIN, runProgram } from "./program.ts";
 

@@ -14,7 +14,7 @@ import {
 import { createServer } from "node:net";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, onTestFinished, test } from "vitest";
-import { freePorts } from "../../src/fuzz/cluster/network/ports.ts";
+import { freePorts } from "../../src/server/cluster/network/ports.ts";
 import { makeTemporaryFolder } from "../temporary.ts";
 import { lockstepAgain, MAIN, type ProgramResult } from "./program.ts";
 

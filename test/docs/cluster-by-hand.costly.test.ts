@@ -3,7 +3,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { freePorts } from "../../src/fuzz/cluster/network/ports.ts";
+import { freePorts } from "../../src/server/cluster/network/ports.ts";
 import { lockstepAgain, MAIN, ROOT, runProgram } from "../cli/program.ts";
 import { until } from "../server/cluster.ts";
 import { makeTemporaryFolder } from "../temporary.ts";

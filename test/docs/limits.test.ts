@@ -11,18 +11,13 @@ import {
   writeRequest,
   writeResponse,
 } from "../../src/server/codec/index.ts";
-import { decodeCommand, decodeQuery } from "../../src/server/state-machine/commands.ts";
+import { decodeCommand, decodeQuery } from "../../src/store/commands.ts";
 import { readDocument } from "./documents.ts";
 
 describe("a figure within a sentence is that of the code", () => {
   test.each([
     ["README.md", "Java (25 or newer)", "src/tla/setup/java.ts", "OLDEST_JAVA = 25;"],
-    [
-      "docs/server.md",
-      "1 to 1,024 characters",
-      "src/server/state-machine/commands.ts",
-      "MAX_KEY_LENGTH = 1024;",
-    ],
+    ["docs/server.md", "1 to 1,024 characters", "src/store/commands.ts", "MAX_KEY_LENGTH = 1024;"],
     [
       "docs/embedding.md",
       "The handover and the commands get one second",
@@ -50,7 +45,7 @@ describe("a figure within a sentence is that of the code", () => {
     [
       "docs/server.md",
       "within a minute",
-      "src/cli/serve/certificate-files.ts",
+      "src/server/commands/serve/certificate-files.ts",
       "POLL_MILLISECONDS = 30_000;",
     ],
     [

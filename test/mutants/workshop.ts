@@ -14,7 +14,7 @@ const COPIED = [
   "src/fuzz/history",
   "src/fuzz/moves",
   "src/fuzz/targets/core",
-  "src/server/state-machine",
+  "src/store",
   "src/trace",
   "src/support",
 ];

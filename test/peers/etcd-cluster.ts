@@ -6,7 +6,7 @@ import { type AddressInfo, connect, createServer, type Server, type Socket } fro
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Recorder } from "../../loggers/etcd-recorder.mjs";
-import { freePorts } from "../../src/fuzz/cluster/network/ports.ts";
+import { freePorts } from "../../src/server/cluster/network/ports.ts";
 import type { Line } from "../trace-check/damage/correct-runs.ts";
 
 export interface Member {

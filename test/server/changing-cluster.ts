@@ -2,7 +2,6 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { freePorts } from "../../src/fuzz/cluster/network/ports.ts";
 import {
   KeyValueMachine,
   type LogFields,
@@ -11,6 +10,7 @@ import {
   StoreClient,
   startServer,
 } from "../../src/index.ts";
+import { freePorts } from "../../src/server/cluster/network/ports.ts";
 
 const CLUSTER = "changing";
 

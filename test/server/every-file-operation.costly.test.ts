@@ -5,8 +5,8 @@
  */
 import { mkdirSync } from "node:fs";
 import { expect, test } from "vitest";
-import { MemoryFiles } from "../../src/fuzz/targets/whole-servers/memory-files.ts";
 import type { NodeServer } from "../../src/server/node-server.ts";
+import { MemoryFiles } from "../../src/server/simulator/memory-files.ts";
 import { NoLeader } from "../../src/server/wait-for-leader.ts";
 import { Random } from "../../src/support/random.ts";
 import { chooseCount, isLong, SEED_OFFSET } from "../sample.ts";

@@ -4,8 +4,8 @@ import { once } from "node:events";
 import { copyFileSync, mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, expect, test } from "vitest";
-import { freePorts } from "../../src/fuzz/cluster/network/ports.ts";
 import { ClusterClient } from "../../src/index.ts";
+import { freePorts } from "../../src/server/cluster/network/ports.ts";
 import { ROOT } from "../cli/program.ts";
 
 let folder = "";

@@ -3,8 +3,8 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect } from "vitest";
-import { freePorts } from "../../src/fuzz/cluster/network/ports.ts";
 import { StoreClient } from "../../src/server/client/index.ts";
+import { freePorts } from "../../src/server/cluster/network/ports.ts";
 import { lockstepAgain } from "../cli/program.ts";
 import { makeTemporaryFolder } from "../temporary.ts";
 

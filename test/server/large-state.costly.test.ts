@@ -1,10 +1,10 @@
 /** A state of many parts, which changes while its snapshot is written, sent and restored. */
 
 import { afterEach, expect, test } from "vitest";
-import { MemoryFiles } from "../../src/fuzz/targets/whole-servers/memory-files.ts";
 import { KeyValueMachine, type NodeServer } from "../../src/index.ts";
+import { MemoryFiles } from "../../src/server/simulator/memory-files.ts";
 import { startServer } from "../../src/server/start-server.ts";
-import { encodeCommand, encodeQuery } from "../../src/server/state-machine/index.ts";
+import { encodeCommand, encodeQuery } from "../../src/store/index.ts";
 import { Random } from "../../src/support/random.ts";
 import { makeTemporaryFolder } from "../temporary.ts";
 

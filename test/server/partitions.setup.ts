@@ -2,9 +2,9 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, expect } from "vitest";
-import { type Condition, Network } from "../../src/fuzz/cluster/network/network.ts";
-import { freePorts } from "../../src/fuzz/cluster/network/ports.ts";
 import { KeyValueMachine, type NodeServer, StoreClient, startServer } from "../../src/index.ts";
+import { type Condition, Network } from "../../src/server/cluster/network/network.ts";
+import { freePorts } from "../../src/server/cluster/network/ports.ts";
 import { makeTemporaryFolder } from "../temporary.ts";
 import { until } from "./cluster.ts";
 

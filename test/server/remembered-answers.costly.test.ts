@@ -2,7 +2,7 @@
 import { expect, onTestFinished } from "vitest";
 import { SessionClient, SessionMachine, startServer } from "../../src/index.ts";
 import { encodeSessionCommand, type SessionCommand } from "../../src/server/session-commands.ts";
-import { MAX_ANSWERED_CHARACTERS } from "../../src/server/state-machine/answered-keys.ts";
+import { MAX_ANSWERED_CHARACTERS } from "../../src/store/answered-keys.ts";
 import { test } from "../temporary.ts";
 import { collectGarbage } from "./collect-garbage.ts";
 

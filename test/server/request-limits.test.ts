@@ -4,8 +4,8 @@ import { ClusterClient, SessionMachine } from "../../src/index.ts";
 import { decodeRejection } from "../../src/server/codec/client.ts";
 import { isFinal } from "../../src/server/codec/index.ts";
 import { encodeSessionCommand, KEY_TOO_LONG } from "../../src/server/session-commands.ts";
-import { MAX_ANSWERED_CHARACTERS } from "../../src/server/state-machine/answered-keys.ts";
-import { KeyValueStore } from "../../src/server/state-machine/index.ts";
+import { MAX_ANSWERED_CHARACTERS } from "../../src/store/answered-keys.ts";
+import { KeyValueStore } from "../../src/store/index.ts";
 import { ChangingCluster } from "./changing-cluster.ts";
 import { LocalCluster, Register, read } from "./cluster.ts";
 

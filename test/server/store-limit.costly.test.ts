@@ -1,7 +1,7 @@
 /** The key-value store stays usable at its limit. */
 import { afterEach, expect, test } from "vitest";
 import { KeyValueMachine, type NodeServer, type Operation } from "../../src/index.ts";
-import { encodeCommand, encodeQuery } from "../../src/server/state-machine/index.ts";
+import { encodeCommand, encodeQuery } from "../../src/store/index.ts";
 import { LocalCluster, type Register, until } from "./cluster.ts";
 
 let cluster: LocalCluster;

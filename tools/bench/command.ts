@@ -25,10 +25,10 @@ import { checkBenchmark } from "./check.ts";
 import { coreBenchmark } from "./core.ts";
 import { electionsBenchmark } from "./elections.ts";
 import { exploreBenchmark } from "./explore.ts";
-import { hourBenchmark } from "./hour.ts";
 import { longBenchmark } from "./long.ts";
-import { membersBenchmark } from "./members.ts";
-import { restartBenchmark } from "./restart.ts";
+import { hourBenchmark } from "./server/hour.ts";
+import { membersBenchmark } from "./server/members.ts";
+import { restartBenchmark } from "./server/restart.ts";
 import { simBenchmark } from "./sim.ts";
 import { startBenchmark } from "./start.ts";
 import { wireBenchmark } from "./wire.ts";
@@ -44,21 +44,22 @@ const BENCHMARKS: readonly Benchmark[] = [
     name: "cluster",
     summary: "three processes with fsync on loopback, beside hashicorp/raft and etcd (needs Go)",
     needsClone: true,
-    measure: async (bench) => (await import("./cluster.ts")).clusterBenchmark.measure(bench),
+    measure: async (bench) => (await import("./server/cluster.ts")).clusterBenchmark.measure(bench),
   },
   {
     name: "tracing",
     summary: "what tracing costs a cluster of three processes with fsync (needs Go)",
     isOnRequest: true,
     needsClone: true,
-    measure: async (bench) => (await import("./tracing.ts")).tracingBenchmark.measure(bench),
+    measure: async (bench) => (await import("./server/tracing.ts")).tracingBenchmark.measure(bench),
   },
   {
     name: "validation",
     summary: "whether checking keeps up with a traced cluster of 64 clients (needs Go)",
     isOnRequest: true,
     needsClone: true,
-    measure: async (bench) => (await import("./validation.ts")).validationBenchmark.measure(bench),
+    measure: async (bench) =>
+      (await import("./server/validation.ts")).validationBenchmark.measure(bench),
   },
   hourBenchmark,
   membersBenchmark,
@@ -67,7 +68,8 @@ const BENCHMARKS: readonly Benchmark[] = [
     summary: "time without writes when a leader stops or is killed, or a link is cut one way",
     isOnRequest: true,
     needsClone: true,
-    measure: async (bench) => (await import("./failover.ts")).failoverBenchmark.measure(bench),
+    measure: async (bench) =>
+      (await import("./server/failover.ts")).failoverBenchmark.measure(bench),
   },
   {
     name: "exec",

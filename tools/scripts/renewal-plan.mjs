@@ -24,7 +24,6 @@ export const TESTS_ELSEWHERE = {
   "src/fuzz/moves/": "fuzz/moves/ fuzz/sim/",
   "src/fuzz/targets/core/": "fuzz/sim/",
   "src/fuzz/targets/adapter/": "fuzz/adapter/",
-  "src/fuzz/targets/whole-servers/": "fuzz/whole-servers/",
   "action.yml": "cli/ci/ docs/workflow",
   "tools/bench/": "cli/bench",
   "tools/spec-generator/": "tla/compiler/generated spec/accepted trace-check/conjunct",

@@ -6,15 +6,15 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type CauseRow, compareRows, summarize } from "../../fuzz/engine/table.ts";
 import { nameAfterWords } from "../../fuzz/moves/report.ts";
-import { CAUSE_KINDS, identifyFailure } from "../../fuzz/targets/whole-servers/causes.ts";
+import { CAUSE_KINDS, identifyFailure } from "../../server/simulator/causes.ts";
 import {
   type CheckedRun,
   type FailedRun,
   type ServerSettings,
   type Totals,
   WholeServers,
-} from "../../fuzz/targets/whole-servers/target.ts";
-import type { Violation } from "../../fuzz/targets/whole-servers/world.ts";
+} from "../../server/simulator/target.ts";
+import type { Violation } from "../../server/simulator/world.ts";
 import { keepWhole } from "../../support/keep-whole.ts";
 import { type CommandIo, runVerdict } from "../command.ts";
 import { verdictWord } from "../io.ts";

@@ -13,7 +13,7 @@ import { adapterRunner, type RunnerOptions } from "../../fuzz/targets/adapter/se
 import { RunQuestion } from "../../fuzz/targets/adapter/world/checks/checked-trace.ts";
 import type { Subject } from "../../fuzz/targets/adapter/world/world.ts";
 import { type CoreRunSettings, coreRunner } from "../../fuzz/targets/core/core-runner.ts";
-import type { ServerSettings } from "../../fuzz/targets/whole-servers/target.ts";
+import type { ServerSettings } from "../../server/simulator/target.ts";
 import { markedMessageOf } from "../../support/keep-whole.ts";
 import type { TraceHeader } from "../../trace/format.ts";
 import type { LabJob } from "../lab/lanes.ts";
@@ -42,7 +42,7 @@ async function openRunner(job: Job): Promise<Runner<never, unknown>> {
   }
   if (job.kind === "whole-servers") {
     // The single file leaves this module out.
-    const { WholeServers } = await import("../../fuzz/targets/whole-servers/target.ts");
+    const { WholeServers } = await import("../../server/simulator/target.ts");
     return new WholeServers(job.settings).runner;
   }
   if (job.kind === "core") {

@@ -1,5 +1,5 @@
 /** Checks whether the history of a cluster's clients is linearizable. */
-import type { Operation, StoreAnswer } from "../../server/state-machine/index.ts";
+import type { Operation, StoreAnswer } from "../../store/index.ts";
 
 /**
  * An operation on the store as its client saw it.

@@ -27,7 +27,7 @@ const listed = (names: readonly string[]) => names.map((name) => `\`${name}\``).
 
 /**
  * What a host must do. The rules are cited by their numbers, from 1. The simulator of whole servers
- * checks our own host against them: src/fuzz/targets/whole-servers/contract.
+ * checks our own host against them: src/server/simulator/contract.
  */
 export const HOST_CONTRACT: readonly string[] = [
   "It creates a server once for each name, and later only restarts it. A restart from the empty state may be the first call. At most one runs at a time. At each start, all first voters get the same `servers`, and each other server `joins`. It gives no `rules`.",

@@ -1,6 +1,6 @@
 import { randomBytes } from "node:crypto";
+import { MAX_UNDER_WAY } from "../../store/index.ts";
 import type { Numbered } from "../session-commands.ts";
-import { MAX_UNDER_WAY } from "../state-machine/index.ts";
 import { unlessAborted, unlessLate } from "./abort.ts";
 import { ClientError, maybeExecuted, notExecuted } from "./client-error.ts";
 import type { Executed, ReadOptions } from "./client-options.ts";

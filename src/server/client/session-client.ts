@@ -1,3 +1,4 @@
+import { isKey, KEY_FORM, MAX_UNDER_WAY } from "../../store/index.ts";
 import { type AnswerTo, answerTo, type Data, textOf } from "../bytes.ts";
 import { encodeSessionCommand, type SessionAnswer } from "../session-commands.ts";
 import {
@@ -8,7 +9,6 @@ import {
   quoteValue,
   type SettingsOf,
 } from "../settings/settings.ts";
-import { isKey, KEY_FORM, MAX_UNDER_WAY } from "../state-machine/index.ts";
 import { answerForgotten, ClientError, notExecuted } from "./client-error.ts";
 import {
   CLUSTER_SETTINGS,

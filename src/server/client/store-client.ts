@@ -1,4 +1,11 @@
 import type { Index } from "../../core/index.ts";
+import {
+  encodeCommand,
+  encodeQuery,
+  MAX_UNDER_WAY,
+  type Operation,
+  type StoreAnswer,
+} from "../../store/index.ts";
 import type { ChangeOptions } from "../members/carry-out.ts";
 import type { ClusterMembers, MemberChange } from "../members/types.ts";
 import type { ServerStatus } from "../running-server.ts";
@@ -9,13 +16,6 @@ import {
   quoteValue,
   type SettingsOf,
 } from "../settings/settings.ts";
-import {
-  encodeCommand,
-  encodeQuery,
-  MAX_UNDER_WAY,
-  type Operation,
-  type StoreAnswer,
-} from "../state-machine/index.ts";
 import { answerForgotten, ClientError, notExecuted } from "./client-error.ts";
 import {
   CLUSTER_SETTINGS,

@@ -8,13 +8,13 @@ import {
 import { createServer as createTlsServer } from "node:https";
 import type { Socket } from "node:net";
 import type { ServerId } from "../../core/index.ts";
+import { isKey, KEY_FORM } from "../../store/index.ts";
 import { errorText } from "../../support/unknown.ts";
 import { TOO_MANY_CLIENTS } from "../codec/index.ts";
 import { type Log, type QuietLog, quietLog, shorten } from "../monitoring/log.ts";
 import { METRICS_CONTENT_TYPE, type Metric, metricsText } from "../monitoring/metrics.ts";
 import type { Outcome, RunningServer } from "../running-server.ts";
 import type { TlsOptions } from "../settings/options.ts";
-import { isKey, KEY_FORM } from "../state-machine/index.ts";
 import {
   addressText,
   assertTlsBeyondLoopback,

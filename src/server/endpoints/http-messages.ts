@@ -1,7 +1,7 @@
 import { isUtf8 } from "node:buffer";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
-import { isCostlyJson, TOO_MANY_PARTS } from "../state-machine/costly-json.ts";
+import { isCostlyJson, TOO_MANY_PARTS } from "../../store/costly-json.ts";
 
 /** The response to a request. */
 export interface Reply {

@@ -1,7 +1,7 @@
+import { isCostlyJson } from "../../store/costly-json.ts";
 import type { MembersStep } from "../members/types.ts";
 import type { Outcome, RunningServer } from "../running-server.ts";
 import { isObject } from "../settings/settings.ts";
-import { isCostlyJson } from "../state-machine/costly-json.ts";
 
 /** Returns the members for an empty text, or performs a step of a change. Only a leader answers. */
 export async function membersOutcome(server: RunningServer, text: string): Promise<Outcome> {

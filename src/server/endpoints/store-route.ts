@@ -1,9 +1,4 @@
-import {
-  encodeCommand,
-  encodeQuery,
-  type Operation,
-  type StoreAnswer,
-} from "../state-machine/index.ts";
+import { encodeCommand, encodeQuery, type Operation, type StoreAnswer } from "../../store/index.ts";
 import {
   errorReply,
   HttpError,

@@ -1,11 +1,11 @@
 import { performance } from "node:perf_hooks";
 import { type Command, isOfMembers, type Server } from "../../core/index.ts";
+import { isCostlyJson, TOO_MANY_PARTS } from "../../store/costly-json.ts";
 import { RESERVED_FOR_MEMBERS, STOPPING } from "../codec/client.ts";
 import type { HostCounters } from "../monitoring/metrics.ts";
 import type { Outcome } from "../running-server.ts";
 import { beginsLikeSession, hasLongKey, KEY_TOO_LONG } from "../session-commands.ts";
 import { quoteValue } from "../settings/settings.ts";
-import { isCostlyJson, TOO_MANY_PARTS } from "../state-machine/costly-json.ts";
 import { commandTooLong } from "../transport/transport.ts";
 import { type Done, type Proposals, TOO_MANY_COMMANDS } from "./proposals.ts";
 import type { Reads } from "./reads.ts";

@@ -1,11 +1,11 @@
 import type { Command, Index, Server, ServerId } from "../../core/index.ts";
+import { isCostlyJson, TOO_MANY_PARTS } from "../../store/costly-json.ts";
+import { CHARACTER_BYTES, PAIR_BYTES } from "../../store/values.ts";
 import { STORE_IS_FULL } from "../codec/client.ts";
 import { computeCommandBytes, computeStoreBytes } from "../heap-shares.ts";
 import { findInnermost } from "../machine/layers.ts";
 import { readPayload } from "../meaning/wrapper-record.ts";
 import { SettingError } from "../settings/settings.ts";
-import { isCostlyJson, TOO_MANY_PARTS } from "../state-machine/costly-json.ts";
-import { CHARACTER_BYTES, PAIR_BYTES } from "../state-machine/values.ts";
 import { KeyValueMachine, type ServedMachine, type StoreRoom } from "../state-machine.ts";
 import type { PeerState } from "../transport/transport.ts";
 import type { Execution } from "./execution.ts";

@@ -1,5 +1,5 @@
 import type { Index } from "../../core/index.ts";
-import type { KeptText } from "../state-machine/kept-answers.ts";
+import type { KeptText } from "../../store/kept-answers.ts";
 
 /** An answer, and the entry that it belongs to. The leader's time tells two clusters apart. */
 export interface FirstAnswer {

@@ -5,9 +5,9 @@
  * The value is a field of the command's JSON. So it reaches a wrapper in another thread too.
  */
 import type { Command, Index } from "../../core/index.ts";
+import { decodeCommand } from "../../store/commands.ts";
+import { type RecordedLimit, readLimit } from "../../store/sessions.ts";
 import { beginsLikeSession, decodeSessionCommand } from "../session-commands.ts";
-import { decodeCommand } from "../state-machine/commands.ts";
-import { type RecordedLimit, readLimit } from "../state-machine/sessions.ts";
 import type { SessionLimits } from "../state-machine.ts";
 
 /** Each opening has this, however its JSON is escaped. Other commands need not be parsed. */

@@ -2,7 +2,7 @@ import { codeOf } from "../../support/system-error.ts";
 
 /**
  * What a server needs from the file system. `nodeFiles` is the real one. Tests use others, which
- * simulate a power loss or a failing disk: see `src/fuzz/cluster/disk`.
+ * simulate a power loss or a failing disk: see `src/server/cluster/disk`.
  */
 export interface Files {
   /**

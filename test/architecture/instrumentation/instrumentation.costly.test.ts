@@ -16,7 +16,7 @@ const HOSTS = [
   "src/fuzz/moves",
   "src/fuzz/targets/core",
   "src/server",
-  "src/fuzz/cluster",
+  "src/server/cluster",
 ];
 
 const variables = new Set<string>(VARIABLES);

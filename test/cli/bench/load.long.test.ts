@@ -2,9 +2,9 @@
 import { expect, test, vi } from "vitest";
 import { StoreClient } from "../../../src/server/client/index.ts";
 import { type Bench, figure, runBenchmark } from "../../../tools/bench/benchmark.ts";
-import { buildLoad } from "../../../tools/bench/cluster/drive.ts";
-import { lockstepPeer } from "../../../tools/bench/cluster/peers.ts";
-import { Cluster } from "../../../tools/bench/cluster/processes.ts";
+import { buildLoad } from "../../../tools/bench/server/cluster/drive.ts";
+import { lockstepPeer } from "../../../tools/bench/server/cluster/peers.ts";
+import { Cluster } from "../../../tools/bench/server/cluster/processes.ts";
 
 const PATIENCE_MILLISECONDS = 120_000;
 const SETTINGS = {

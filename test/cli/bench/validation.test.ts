@@ -1,6 +1,9 @@
 import { join } from "node:path";
 import { afterEach, expect, test } from "vitest";
-import { copyExecution, measureValidation } from "../../../tools/bench/cluster/validation.ts";
+import {
+  copyExecution,
+  measureValidation,
+} from "../../../tools/bench/server/cluster/validation.ts";
 import { LocalCluster } from "../../server/cluster.ts";
 
 let cluster: LocalCluster;

@@ -8,7 +8,7 @@ import { test, vi } from "vitest";
 import { exitCodeOf } from "../../../src/cli/command.ts";
 import { fuzzCommand } from "../../../src/cli/fuzz/fuzz.ts";
 import type { CheckedRun as NodeRun } from "../../../src/fuzz/maelstrom/campaign.ts";
-import type { CheckedRun as ServerRun } from "../../../src/fuzz/targets/whole-servers/target.ts";
+import type { CheckedRun as ServerRun } from "../../../src/server/simulator/target.ts";
 import { withScratchFolder } from "../../../src/support/scratch.ts";
 import { runWithStreams } from "../../support/run-with-streams.ts";
 import { ALL_REPORTS, expectStoredReports } from "./reports.ts";
@@ -16,8 +16,8 @@ import { ALL_REPORTS, expectStoredReports } from "./reports.ts";
 /** The runs of the current test. Each replay of nodes gets the same runs again. */
 const given = vi.hoisted(() => ({ servers: [] as ServerRun[], nodes: [] as NodeRun[] }));
 
-vi.mock("../../../src/fuzz/targets/whole-servers/target.ts", async (original) => {
-  const real = await original<typeof import("../../../src/fuzz/targets/whole-servers/target.ts")>();
+vi.mock("../../../src/server/simulator/target.ts", async (original) => {
+  const real = await original<typeof import("../../../src/server/simulator/target.ts")>();
   class WholeServers extends real.WholeServers {
     override readonly runner = async ({ seed }: { seed: number }) => ({
       ...(given.servers[seed - 1] as ServerRun),

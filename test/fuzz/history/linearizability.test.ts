@@ -4,7 +4,7 @@ import {
   checkLinearizability,
   type HistoryOperation,
 } from "../../../src/fuzz/history/linearizability.ts";
-import type { Operation } from "../../../src/server/state-machine/index.ts";
+import type { Operation } from "../../../src/store/index.ts";
 
 /** An operation on the key x, with its start and end times and the previous value that it saw. */
 function operation(

@@ -47,7 +47,7 @@ export const clientDefects: readonly Defect[] = [
     ],
     planted: [
       {
-        file: "src/server/state-machine/sessions.ts",
+        file: "src/store/sessions.ts",
         find: "    if (known !== undefined) return known;\n",
         by: "",
       },

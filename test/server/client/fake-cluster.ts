@@ -6,7 +6,7 @@ import {
 } from "../../../src/server/endpoints/client-listener.ts";
 import type { Outcome, RunningServer, ServerStatus } from "../../../src/server/running-server.ts";
 import type { TlsOptions } from "../../../src/server/settings/options.ts";
-import { KeyValueStore, type StoreOptions } from "../../../src/server/state-machine/index.ts";
+import { KeyValueStore, type StoreOptions } from "../../../src/store/index.ts";
 import { type Node, startNode } from "../transport/pair.ts";
 
 /** What a leader does with a command or read. */

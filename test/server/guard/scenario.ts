@@ -2,7 +2,6 @@
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "vitest";
-import { freePorts } from "../../../src/fuzz/cluster/network/ports.ts";
 import {
   ClusterClient,
   type NodeServer,
@@ -12,6 +11,7 @@ import {
   saveBackup,
   startServer,
 } from "../../../src/index.ts";
+import { freePorts } from "../../../src/server/cluster/network/ports.ts";
 import { until } from "../cluster.ts";
 import type { Machine, Start } from "./programs.ts";
 

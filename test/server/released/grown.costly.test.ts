@@ -4,8 +4,8 @@ import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { freePorts } from "../../../src/fuzz/cluster/network/ports.ts";
 import { StoreClient } from "../../../src/index.ts";
+import { freePorts } from "../../../src/server/cluster/network/ports.ts";
 import { MAIN } from "../../cli/program.ts";
 import { makeTemporaryFolder } from "../../temporary.ts";
 

@@ -2,8 +2,8 @@
 import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { MemoryFiles } from "../../../src/fuzz/targets/whole-servers/memory-files.ts";
 import { LogDamage, type NodeServerOptions } from "../../../src/index.ts";
+import { MemoryFiles } from "../../../src/server/simulator/memory-files.ts";
 import { migrateFolder } from "../../../src/server/storage/migrate.ts";
 import { Random } from "../../../src/support/random.ts";
 import { LocalCluster } from "../cluster.ts";

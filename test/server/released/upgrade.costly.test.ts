@@ -1,8 +1,8 @@
 /** Servers of the last release and of this one in one cluster. */
 import { join } from "node:path";
 import { afterEach, expect, test } from "vitest";
-import { freePorts } from "../../../src/fuzz/cluster/network/ports.ts";
 import * as current from "../../../src/index.ts";
+import { freePorts } from "../../../src/server/cluster/network/ports.ts";
 import { makeTemporaryFolder } from "../../temporary.ts";
 import { until } from "../cluster.ts";
 import { type Release, unpackLastRelease } from "./releases.ts";

@@ -1,6 +1,6 @@
 /** The owner of a folder, as its files show it. identity.costly.test.ts starts servers in such folders. */
 import { describe, expect, test, vi } from "vitest";
-import { MemoryFiles } from "../../../src/fuzz/targets/whole-servers/memory-files.ts";
+import { MemoryFiles } from "../../../src/server/simulator/memory-files.ts";
 import { systemError } from "../../../src/server/storage/files.ts";
 import {
   claimFolder,

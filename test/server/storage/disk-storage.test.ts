@@ -1,5 +1,5 @@
 import { expect, test, vi } from "vitest";
-import { MemoryFiles } from "../../../src/fuzz/targets/whole-servers/memory-files.ts";
+import { MemoryFiles } from "../../../src/server/simulator/memory-files.ts";
 import { openStorage } from "../../../src/server/storage/disk-storage.ts";
 import { systemError } from "../../../src/server/storage/files.ts";
 import { FLUSH_MARK_BYTES } from "../../../src/server/storage/wal/flush-mark.ts";

@@ -2,8 +2,8 @@
 import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, describe, expect, test } from "vitest";
-import { freePorts } from "../../../src/fuzz/cluster/network/ports.ts";
 import * as current from "../../../src/index.ts";
+import { freePorts } from "../../../src/server/cluster/network/ports.ts";
 import { nodeFiles } from "../../../src/server/storage/node-files.ts";
 import { planRecovery, recoverFolder } from "../../../src/server/storage/recover-folder.ts";
 import { sample } from "../../sample.ts";

@@ -1,8 +1,8 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { beforeEach, expect, test } from "vitest";
-import { MemoryFiles } from "../../../src/fuzz/targets/whole-servers/memory-files.ts";
 import { wholeText } from "../../../src/server/codec/index.ts";
+import { MemoryFiles } from "../../../src/server/simulator/memory-files.ts";
 import { openDisk } from "../../../src/server/storage/disk-storage.ts";
 import { foundFolder } from "../../../src/server/storage/found-folder.ts";
 import { isClaimed } from "../../../src/server/storage/identity.ts";

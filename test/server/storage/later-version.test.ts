@@ -1,7 +1,7 @@
 /** A program must not guess at a format that it does not know, from a later version of lockstep. */
 import { crc32 } from "node:zlib";
 import { expect, test } from "vitest";
-import { MemoryFiles } from "../../../src/fuzz/targets/whole-servers/memory-files.ts";
+import { MemoryFiles } from "../../../src/server/simulator/memory-files.ts";
 import { claimFolder, isClaimed } from "../../../src/server/storage/identity.ts";
 import { SnapshotStore } from "../../../src/server/storage/snapshot-store.ts";
 import { recoverLog } from "../../../src/server/storage/wal/recover.ts";

@@ -1,5 +1,5 @@
 import { afterEach, expect, test, vi } from "vitest";
-import { MemoryFiles } from "../../../src/fuzz/targets/whole-servers/memory-files.ts";
+import { MemoryFiles } from "../../../src/server/simulator/memory-files.ts";
 import { LockLost } from "../../../src/server/storage/folder-lock.ts";
 import { lockedFiles } from "../../../src/server/storage/locked-files.ts";
 

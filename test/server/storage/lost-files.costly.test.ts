@@ -11,7 +11,7 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { MemoryFiles } from "../../../src/fuzz/targets/whole-servers/memory-files.ts";
+import { MemoryFiles } from "../../../src/server/simulator/memory-files.ts";
 import { FolderLock, LockLost } from "../../../src/server/storage/folder-lock.ts";
 import { readIdentity, writeIdentity } from "../../../src/server/storage/identity-file.ts";
 import { nodeFiles } from "../../../src/server/storage/node-files.ts";

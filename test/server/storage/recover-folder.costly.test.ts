@@ -1,7 +1,7 @@
 import { readdirSync } from "node:fs";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { commandOf, configurationIn } from "../../../src/core/index.ts";
-import { MemoryFiles } from "../../../src/fuzz/targets/whole-servers/memory-files.ts";
+import { MemoryFiles } from "../../../src/server/simulator/memory-files.ts";
 import { openDisk } from "../../../src/server/storage/disk-storage.ts";
 import { systemError } from "../../../src/server/storage/files.ts";
 import { claimFolder, isClaimed } from "../../../src/server/storage/identity.ts";

@@ -1,8 +1,8 @@
 /** The bytes of a snapshot's file, and the blocks in which they are written and read. */
 import { crc32 } from "node:zlib";
 import { expect, test, vi } from "vitest";
-import { MemoryFiles } from "../../../src/fuzz/targets/whole-servers/memory-files.ts";
 import { DecodeError, wholeText } from "../../../src/server/codec/index.ts";
+import { MemoryFiles } from "../../../src/server/simulator/memory-files.ts";
 import {
   isHeaderWithMembers,
   readSnapshotFile,

@@ -1,6 +1,6 @@
 import { describe, expect, test, vi } from "vitest";
-import { MemoryFiles } from "../../../src/fuzz/targets/whole-servers/memory-files.ts";
 import { wholeText } from "../../../src/server/codec/index.ts";
+import { MemoryFiles } from "../../../src/server/simulator/memory-files.ts";
 import { SnapshotStore } from "../../../src/server/storage/snapshot-store.ts";
 import type { SnapshotInfo } from "../../../src/server/storage/snapshots.ts";
 import { type LogBase, LogDamage } from "../../../src/server/storage/storage.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { MemoryFiles } from "../../../src/fuzz/targets/whole-servers/memory-files.ts";
+import { MemoryFiles } from "../../../src/server/simulator/memory-files.ts";
 import { SnapshotStore } from "../../../src/server/storage/snapshot-store.ts";
 import { hasStoredConfiguration } from "../../../src/server/storage/stored-configuration.ts";
 import { encodeSegmentHeader, segmentName } from "../../../src/server/storage/wal/segment.ts";

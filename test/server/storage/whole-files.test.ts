@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { MemoryFiles } from "../../../src/fuzz/targets/whole-servers/memory-files.ts";
+import { MemoryFiles } from "../../../src/server/simulator/memory-files.ts";
 import { bufferOf, readWhole, writeDurably } from "../../../src/server/storage/whole-files.ts";
 
 const CONTENT = Buffer.from("content");

@@ -1,6 +1,6 @@
 import { fileURLToPath } from "node:url";
 import { afterEach, expect, test, vi } from "vitest";
-import { watchCertificates } from "../../../src/cli/serve/certificate-files.ts";
+import { watchCertificates } from "../../../src/server/commands/serve/certificate-files.ts";
 import type { NodeServer } from "../../../src/server/node-server.ts";
 import type { TlsOptions } from "../../../src/server/settings/options.ts";
 import { RenewableTls } from "../../../src/server/transport/renewable-tls.ts";

@@ -1,5 +1,5 @@
 import { afterEach, expect, test } from "vitest";
-import { freePorts } from "../../../src/fuzz/cluster/network/ports.ts";
+import { freePorts } from "../../../src/server/cluster/network/ports.ts";
 import { closeNodes, startNode, until, vote } from "./pair.ts";
 
 afterEach(closeNodes);

@@ -1,8 +1,4 @@
-import {
-  encodeCommand,
-  type Operation,
-  type StoreAnswer,
-} from "../../../server/state-machine/index.ts";
+import { encodeCommand, type Operation, type StoreAnswer } from "../../../store/index.ts";
 import { scatter } from "../../../support/random.ts";
 import type { HistoryOperation } from "../../history/linearizability.ts";
 import type { SimulationParameters } from "../../moves/parameters.ts";

@@ -15,7 +15,7 @@ import {
   type Step,
   takeOutput,
 } from "../../../core/index.ts";
-import { KeyValueStore } from "../../../server/state-machine/index.ts";
+import { KeyValueStore } from "../../../store/index.ts";
 import type { TraceEvent } from "../../../trace/format.ts";
 import { createRecorder, type Recorder } from "../../../trace/recorder.ts";
 import { Disk, type EntriesOf } from "./disk.ts";

@@ -5,7 +5,7 @@ import {
   encodeQuery,
   KeyValueStore,
   type StoreCommand,
-} from "../../../server/state-machine/index.ts";
+} from "../../../store/index.ts";
 
 const PUT = /^(?:([A-Z])(\d+):)?(\w+)=(\w+)$/;
 const OPEN = /^open:([A-Z])$/;

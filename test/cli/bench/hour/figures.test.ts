@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { isReached } from "../../../../tools/bench/benchmark.ts";
-import { hourFigures } from "../../../../tools/bench/hour/figures.ts";
-import type { Sample } from "../../../../tools/bench/hour/samples.ts";
+import { hourFigures } from "../../../../tools/bench/server/hour/figures.ts";
+import type { Sample } from "../../../../tools/bench/server/hour/samples.ts";
 
 const MIB = 1024 * 1024;
 

@@ -1,6 +1,6 @@
 /** What the log leaves in its folder. write-ahead-log.test.ts has what it reads back. */
 import { expect, test, vi } from "vitest";
-import { MemoryFiles } from "../../../../src/fuzz/targets/whole-servers/memory-files.ts";
+import { MemoryFiles } from "../../../../src/server/simulator/memory-files.ts";
 import { recoverLog } from "../../../../src/server/storage/wal/recover.ts";
 import { segmentName } from "../../../../src/server/storage/wal/segment.ts";
 import { openLog } from "../../../../src/server/storage/wal/write-ahead-log.ts";

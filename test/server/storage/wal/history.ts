@@ -1,6 +1,6 @@
 /** A log that is written at random, and the states that it went through. */
 import type { Entry } from "../../../../src/core/index.ts";
-import type { MemoryFiles } from "../../../../src/fuzz/targets/whole-servers/memory-files.ts";
+import type { MemoryFiles } from "../../../../src/server/simulator/memory-files.ts";
 import type { Batch } from "../../../../src/server/storage/storage.ts";
 import type { DurableState } from "../../../../src/server/storage/wal/replay.ts";
 import { openLog, type WriteAheadLog } from "../../../../src/server/storage/wal/write-ahead-log.ts";

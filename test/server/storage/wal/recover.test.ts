@@ -1,6 +1,6 @@
 /** Each kind of damage by its own message. fuzz.costly.test.ts damages logs at random. */
 import { describe, expect, test } from "vitest";
-import { MemoryFiles } from "../../../../src/fuzz/targets/whole-servers/memory-files.ts";
+import { MemoryFiles } from "../../../../src/server/simulator/memory-files.ts";
 import type { TraceLines } from "../../../../src/server/storage/storage.ts";
 import { decodeRecord } from "../../../../src/server/storage/wal/batch.ts";
 import { readRecord } from "../../../../src/server/storage/wal/record.ts";

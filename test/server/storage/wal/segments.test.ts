@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { MemoryFiles } from "../../../../src/fuzz/targets/whole-servers/memory-files.ts";
+import { MemoryFiles } from "../../../../src/server/simulator/memory-files.ts";
 import { segmentOfName } from "../../../../src/server/storage/wal/segment.ts";
 import { FOLDER, open, SEGMENT_BYTES } from "./history.ts";
 

@@ -1,6 +1,6 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { expect, test, vi } from "vitest";
-import { MemoryFiles } from "../../../../src/fuzz/targets/whole-servers/memory-files.ts";
+import { MemoryFiles } from "../../../../src/server/simulator/memory-files.ts";
 import { SpareSegment } from "../../../../src/server/storage/wal/spare-segment.ts";
 
 const SEGMENT_BYTES = 8 * 1024 * 1024;

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { MemoryFiles } from "../../../../src/fuzz/targets/whole-servers/memory-files.ts";
+import { MemoryFiles } from "../../../../src/server/simulator/memory-files.ts";
 import { LogDamage } from "../../../../src/server/storage/storage.ts";
 import { Random } from "../../../../src/support/random.ts";
 import { listSeeds } from "../../../sample.ts";

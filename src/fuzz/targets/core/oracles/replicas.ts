@@ -1,5 +1,5 @@
 import type { Index } from "../../../../core/index.ts";
-import type { StoreAnswer } from "../../../../server/state-machine/index.ts";
+import type { StoreAnswer } from "../../../../store/index.ts";
 import type { Violation } from "../../../moves/violation.ts";
 
 /**
