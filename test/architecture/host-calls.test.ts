@@ -5,10 +5,10 @@ import { expect, test } from "vitest";
 import { HOST_CALLS } from "../../src/prove/code-proof/host-contract.ts";
 import { calls } from "../../src/server/host/core-calls.ts";
 import { REQUIRES } from "../../src/server/simulator/contract/arguments.ts";
-import { filesUnder, ROOT } from "./import-graph.ts";
+import { filesOfServer, ROOT } from "./import-graph.ts";
 
 test("the server imports the functions that change its core in one file", () => {
-  const importers = filesUnder("src/server").filter((file) => {
+  const importers = filesOfServer().filter((file) => {
     const text = readFileSync(join(ROOT, file), "utf8");
     const imports = [...text.matchAll(/import \{([^}]*)\} from "[./]*\/core\//g)];
     const names = imports.flatMap(([, list = ""]) => list.match(/\w+/g) ?? []);

@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 import * as core from "../../src/core/index.ts";
 import { HOST_CALLS } from "../../src/prove/code-proof/host-contract.ts";
 import { HOST_QUERIES } from "../../src/prove/code-proof/host-queries.ts";
-import { filesUnder, ROOT } from "./import-graph.ts";
+import { filesOfServer, filesUnder, ROOT } from "./import-graph.ts";
 
 /** The simulator replaces rules to show what then breaks. That leaves the contract on purpose. */
 const FORGETS_RULES = "src/fuzz/moves/forgotten-rules.ts";
@@ -76,8 +76,9 @@ function hasContract({ name, count }: Use): boolean {
   return query !== undefined && count <= query.call.split(",").length;
 }
 
-const hosts = ["src/server", "src/fuzz/moves", "src/fuzz/targets/core"]
+const hosts = ["src/store", "src/fuzz/moves", "src/fuzz/targets/core"]
   .flatMap(filesUnder)
+  .concat(filesOfServer())
   .filter((file) => file !== FORGETS_RULES);
 const BAD_HOST = "src/server/bad-host.ts";
 const compilerOptions = {

@@ -12,6 +12,11 @@ export function filesUnder(folder: string): string[] {
     .map((name) => join(folder, name));
 }
 
+/** The files of the server itself. Its simulator hosts no core, and only watches one. */
+export function filesOfServer(): string[] {
+  return filesUnder("src/server").filter((file) => !file.startsWith("src/server/simulator/"));
+}
+
 /** What a file imports and exports from: modules, packages, paths of files. */
 export function specifiersOf(file: string): string[] {
   const { importedFiles } = ts.preProcessFile(readFileSync(join(ROOT, file), "utf8"));

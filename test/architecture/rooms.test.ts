@@ -10,23 +10,40 @@ function readPictures(page: string): string[] {
 }
 
 const ADAPTER_FOLDER = "src/fuzz/targets/adapter/";
-const [PROJECT = "", CHECKER = ""] = readPictures("ARCHITECTURE.md");
+const [OTHERS = "", SERVER = "", CHECKER = ""] = readPictures("ARCHITECTURE.md");
+const PROJECT = [OTHERS, SERVER];
 const [ADAPTER = ""] = readPictures(`${ADAPTER_FOLDER}README.md`);
 
-/** `lockstep bench` and `lockstep compile` load their tool. Nothing else of the product needs one. */
-const TO_TOOLS = [
+/** The program loads the server's commands, and `bench` and `compile` load their tool. */
+const AGAINST_ARROWS = [
+  "src/cli/commands.ts imports src/server/commands/client/client.ts",
+  "src/cli/commands.ts imports src/server/commands/cluster/cluster.ts",
+  "src/cli/commands.ts imports src/server/commands/recover/recover.ts",
+  "src/cli/commands.ts imports src/server/commands/serve/restore.ts",
+  "src/cli/commands.ts imports src/server/commands/serve/serve.ts",
   "src/cli/commands.ts imports tools/bench/command.ts",
   "src/cli/compile.ts imports tools/spec-generator/targets.ts",
 ];
 
-/** The imports between the folders of a picture that no path of arrows allows. */
-function forbiddenImports(picture: string, parent: string): string[] {
-  const arrows = arrowsIn(picture);
-  return [...arrows.keys()].flatMap((folder) => {
-    const allowed = [folder, ...reachedFrom(folder, arrows)];
+/** A folder that is in several pictures has the arrows of all. */
+function joinArrows(pictures: readonly string[]): Map<string, string[]> {
+  const arrows = new Map<string, string[]>();
+  for (const [folder, ends] of pictures.flatMap((picture) => [...arrowsIn(picture)]))
+    arrows.getOrInsert(folder, []).push(...ends);
+  return arrows;
+}
+
+/** The imports between the folders of some pictures that no path of arrows allows. */
+function forbiddenImports(pictures: readonly string[], parent: string): string[] {
+  const arrows = joinArrows(pictures);
+  const innermostFirst = [...arrows.keys()].sort((one, other) => other.length - one.length);
+  const findFolder = (file: string) => innermostFirst.find((it) => file.startsWith(parent + it));
+  return innermostFirst.flatMap((folder) => {
+    const allowed = new Set<string | undefined>([folder, ...reachedFrom(folder, arrows)]);
     const isForbidden = (target: string) =>
-      target.startsWith(parent) && !allowed.some((other) => target.startsWith(parent + other));
-    return filesUnder(parent + folder).flatMap((file) =>
+      target.startsWith(parent) && !allowed.has(findFolder(target));
+    const files = filesUnder(parent + folder).filter((file) => findFolder(file) === folder);
+    return files.flatMap((file) =>
       importedFiles(file)
         .filter(isForbidden)
         .map((target) => `${file} imports ${target}`),
@@ -35,14 +52,16 @@ function forbiddenImports(picture: string, parent: string): string[] {
 }
 
 describe.each([
-  { name: "the project", picture: PROJECT, parent: "", roots: ["src/", "trace-check/"] },
-  { name: "the checker", picture: CHECKER, parent: "trace-check/", roots: ["trace-check/"] },
-  { name: "the adapter", picture: ADAPTER, parent: ADAPTER_FOLDER, roots: [ADAPTER_FOLDER] },
-])("the picture of $name", ({ picture, parent, roots }) => {
-  const arrows = arrowsIn(picture);
+  { name: "the project", pictures: PROJECT, parent: "", roots: ["src/", "trace-check/"] },
+  { name: "the checker", pictures: [CHECKER], parent: "trace-check/", roots: ["trace-check/"] },
+  { name: "the adapter", pictures: [ADAPTER], parent: ADAPTER_FOLDER, roots: [ADAPTER_FOLDER] },
+])("the picture of $name", ({ pictures, parent, roots }) => {
+  const arrows = joinArrows(pictures);
 
   test("allows each import", () => {
-    expect(forbiddenImports(picture, parent)).toEqual(picture === PROJECT ? TO_TOOLS : []);
+    expect(forbiddenImports(pictures, parent).toSorted()).toEqual(
+      pictures === PROJECT ? AGAINST_ARROWS : [],
+    );
   });
 
   test("has no circle", () => {
@@ -58,7 +77,7 @@ describe.each([
 });
 
 test("no arrow leads from the checker to the core, and none leaves the core", () => {
-  const arrows = arrowsIn(PROJECT);
+  const arrows = joinArrows(PROJECT);
   expect(reachedFrom("trace-check/", arrows)).toEqual(
     new Set(["src/tla/", "src/trace/", "src/support/"]),
   );
@@ -67,7 +86,7 @@ test("no arrow leads from the checker to the core, and none leaves the core", ()
 
 test("an import against an arrow is found", () => {
   const reversed = "kernel/ ─▶ read/ ─▶ violations/ ─▶ search/ ─▶ report/";
-  expect(forbiddenImports(reversed, "trace-check/")).toContain(
+  expect(forbiddenImports([reversed], "trace-check/")).toContain(
     "trace-check/search/feed.ts imports trace-check/kernel/verify.ts",
   );
 });

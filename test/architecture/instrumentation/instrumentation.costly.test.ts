@@ -11,13 +11,7 @@ import { eventsFromElsewhere, observerCallsElsewhere } from "./trace-writers.ts"
 import { mutatorsOf, writersAmongHosts, writersOutsideOfActions } from "./writes.ts";
 
 const CORE = ["src/core"];
-const HOSTS = [
-  "src/core",
-  "src/fuzz/moves",
-  "src/fuzz/targets/core",
-  "src/server",
-  "src/server/cluster",
-];
+const HOSTS = ["src/core", "src/fuzz/moves", "src/fuzz/targets/core", "src/server", "src/store"];
 
 const variables = new Set<string>(VARIABLES);
 

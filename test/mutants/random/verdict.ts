@@ -10,7 +10,7 @@ const SIMULATED = /^src\/(core|server\/state-machine)\//;
 
 /** The tests that run the core, and those that run whole servers. The last has real processes under faults. */
 const OF_THE_CORE = ["test/fuzz/sim", "test/fuzz/replay", "test/trace"];
-const OF_SERVERS = ["test/server", "test/server/cluster"];
+const OF_SERVERS = ["test/server", "test/store"];
 
 /** A test that takes less is quick. */
 const QUICK_MS = 200;
