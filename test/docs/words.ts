@@ -52,7 +52,7 @@ const RELEASED_BY_FOLDER: readonly (readonly [RegExp, RegExp])[] = [
   // The release notes name what was removed.
   [/^CHANGELOG/, /`(HandlerJudge|Story|StoryMove)`/g],
   // These files quote code that has a released field.
-  [/^(docs\/reference\/api-reference|test\/fuzz\/whole-servers\/defects)\./, /\brefus(ed|al): /g],
+  [/^(docs\/reference\/api-reference|test\/server\/simulator\/defects)\./, /\brefus(ed|al): /g],
   // A constant of MCHypotheses.tla.
   [/^test\/prove\/prover\/availability/, /\bStories\b/g],
   // Readers have copies of the book's specs, and a checksum covers their names.

@@ -3,7 +3,7 @@ import { ROOT } from "../cli/program.ts";
 import { soak } from "./soak.ts";
 import { listJobs, planSoak, type SoakJob } from "./soak-plan.ts";
 
-const WITH_SEEDS = "test/server/simulator/command.long.test.ts";
+const WITH_SEEDS = "test/fuzz/sim/campaign.test.ts";
 const WITHOUT_SEEDS = "test/prove/prover/proofs.long.test.ts";
 const plan = (line: string) => planSoak(line.split(" ").filter(Boolean), ROOT);
 const BOTH = plan(`1h ${WITH_SEEDS} ${WITHOUT_SEEDS} --seed 10 --workers 1`);

@@ -50,7 +50,7 @@ function packFiles(built: Outputs): SingleFile {
 }
 
 /** The modules of options that the single file does not have. */
-const LEFT_OUT = /whole-servers(\/target)?\.ts$|^model\/accept\.ts$/;
+const LEFT_OUT = /(whole-servers|simulator\/target)\.ts$|^model\/accept\.ts$/;
 
 const adaptModules: Plugin = {
   name: "adapt-modules",

@@ -110,7 +110,7 @@ const STEPS = [
   },
   {
     does: "write the stored reports of fuzz",
-    after: /^src\/(cli\/fuzz|fuzz|core)\/.*\.ts$|^trace-check\/report\//,
+    after: /^src\/(cli\/fuzz|fuzz|core|server\/simulator)\/.*\.ts$|^trace-check\/report\//,
     run: `${VITEST} cli/fuzz-reports/ -u`,
   },
   {

@@ -6,7 +6,7 @@ import { type Passed, TestFiles, type TestRun } from "../run-tests.ts";
 import type { Mutation } from "./mutations.ts";
 
 /** What the simulator runs. */
-const SIMULATED = /^src\/(core|server\/state-machine)\//;
+const SIMULATED = /^src\/(core|store)\//;
 
 /** The tests that run the core, and those that run whole servers. The last has real processes under faults. */
 const OF_THE_CORE = ["test/fuzz/sim", "test/fuzz/replay", "test/trace"];
