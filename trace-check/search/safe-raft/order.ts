@@ -41,7 +41,9 @@ export function waitOf(
   const server = cluster.server(call.server);
   const { received } = call;
   // Any server may have sent the entries that a restarted one has found on its disk.
-  if (call.isRestart && unloggedReceipts(server, call) === null)
+  // But a single voter leads at once, and writes its own. A wait would only reorder the trace.
+  const leadsAtOnce = isInOrder && call.state.role === "Leader";
+  if (call.isRestart && !leadsAtOnce && unloggedReceipts(server, call) === null)
     return { server: ANY_SERVER, waitPriority: MESSAGE_REQUIRED - 1 };
   if (received === null) return waitOfOther(server, call);
   const sender = cluster.server(received.from);
