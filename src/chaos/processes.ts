@@ -61,9 +61,9 @@ export class Processes {
   }
 
   #admit(socket: Socket, key: string | undefined): Seat | undefined {
-    const seat = [...this.#seats.values()].find(
-      (it) => it.key === key && it.server.awaitedSince !== undefined,
-    );
+    const seat = this.#seats
+      .values()
+      .find((it) => it.key === key && it.server.awaitedSince !== undefined);
     if (seat === undefined) return void socket.destroy();
 
     const { run, server } = seat;

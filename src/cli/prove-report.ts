@@ -169,7 +169,7 @@ function hypothesisLines({ hypotheses, protocol, theorems }: Statement): string[
     const heading = isOfClaim
       ? `These claims of ${names} have a condition, left of their =>:`
       : `The hypotheses of ${names} are in these definitions:`;
-    groups.set(heading, [...(groups.get(heading) ?? []), quotation]);
+    groups.getOrInsertComputed(heading, () => []).push(quotation);
   }
   const files = protocol.map((module) => `${module}.tla`).join(", ");
   return [

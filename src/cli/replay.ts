@@ -128,7 +128,7 @@ async function replayAll(paths: readonly string[], rules: Rules, io: CommandIo) 
       const key = executionKey(section.header.value, {});
       // A section without a key is a whole trace.
       if (key === null) await replaySteps([section]);
-      else executions.set(key, [...(executions.get(key) ?? []), section]);
+      else executions.getOrInsertComputed(key, () => []).push(section);
     }
   };
   for await (const input of listInputs(paths, isTraceFile)) {

@@ -1,14 +1,5 @@
 /** Small helpers for maps and sorted lists. */
 
-/** The value of a key. It is made on first use. */
-export function obtain<Key, Value>(map: Map<Key, Value>, key: Key, make: () => Value): Value {
-  const known = map.get(key);
-  if (known !== undefined) return known;
-  const made = make();
-  map.set(key, made);
-  return made;
-}
-
 /** The pairs of a map, by rising key. */
 export function byKey<Value>(map: ReadonlyMap<number, Value>): [number, Value][] {
   return [...map].sort(([a], [b]) => a - b);

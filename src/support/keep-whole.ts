@@ -38,7 +38,7 @@ export function createMarker(names: Iterable<string>): (text: string) => string 
     known.add(name);
     firstWordLengths.add(blank);
     const firstWord = name.slice(0, blank);
-    lengthsByFirstWord.set(firstWord, new Set(lengthsByFirstWord.get(firstWord)).add(name.length));
+    lengthsByFirstWord.getOrInsertComputed(firstWord, () => new Set()).add(name.length);
   }
   if (known.size === 0) return (text) => text;
 

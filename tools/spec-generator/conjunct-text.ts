@@ -13,8 +13,7 @@ export function conjunctTexts(folder: string): (place: SourceLocation) => string
   const modules = new Map<string, readonly string[]>();
   return ({ module, line, column }) => {
     const file = join(folder, `${module}.tla`);
-    const lines = modules.get(module) ?? readFileSync(file, "utf8").split("\n");
-    modules.set(module, lines);
+    const lines = modules.getOrInsertComputed(module, () => readFileSync(file, "utf8").split("\n"));
     return textFrom(lines, line, column);
   };
 }

@@ -1,6 +1,5 @@
 /** Counts what calls show, for a report on lines that the search has not taken. */
 
-import { obtain } from "../../src/support/collections.ts";
 import { type Basis, emptyBasis } from "../read/basis.ts";
 import type { Call } from "../read/handlers/call.ts";
 
@@ -25,7 +24,7 @@ export class CallCounts {
   take({ server, line, state, sent, isInitial, isRestart }: Call): void {
     if (isInitial) return;
     this.calls++;
-    obtain(this.#lines, server, () => []).push(line);
+    this.#lines.getOrInsertComputed(server, () => []).push(line);
 
     const append = sent.find(({ type }) => type === "AppendEntriesRequest");
     const term = state.currentTerm ?? sent.at(-1)?.term ?? this.#terms.get(server) ?? 0;

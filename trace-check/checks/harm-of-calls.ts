@@ -1,6 +1,5 @@
 /** Looks for harm in a handler trace without the search, and so also behind the line that stops it. */
 
-import { obtain } from "../../src/support/collections.ts";
 import { FormatError } from "../../src/trace/error.ts";
 import type { Execution } from "../read/execution.ts";
 import { CausalOrder, mergeStreams, type Wait } from "../read/files/causal-order.ts";
@@ -281,7 +280,7 @@ class SendsFirst {
   }
 
   #findRoute({ type, from, to }: LoggedMessage): RecentSends {
-    return obtain(this.#sent, `${type} ${from} ${to}`, () => new RecentSends());
+    return this.#sent.getOrInsertComputed(`${type} ${from} ${to}`, () => new RecentSends());
   }
 }
 
@@ -312,10 +311,12 @@ class RecentSends {
     if (this.#all.slice(-4).findLast(isIt)) return true;
 
     const own = maskOf(received);
-    const table = obtain(this.#tables, own, () => ({ count: 0, byKey: new Map() }));
+    const table = this.#tables.getOrInsertComputed(own, () => ({ count: 0, byKey: new Map() }));
     for (const sent of this.#all.slice(table.count)) {
       this.#masks.add(maskOf(sent));
-      obtain(table.byKey, keyOf(sent, own & maskOf(sent)), (): LoggedMessage[] => []).push(sent);
+      table.byKey
+        .getOrInsertComputed(keyOf(sent, own & maskOf(sent)), (): LoggedMessage[] => [])
+        .push(sent);
     }
     table.count = this.#all.length;
     return [...this.#masks].some((mask) =>

@@ -59,7 +59,7 @@ export function* checkLateCalls(
 
   try {
     const read = yield* readCallOpening(execution);
-    hasChanges = [...read.opening.tree.terms.values()].some(({ changes }) => changes.size > 0);
+    hasChanges = read.opening.tree.terms.values().some(({ changes }) => changes.size > 0);
     omitted = read.omitted;
     // If the messages break a rule, no other pass and no other past can help.
     const failsAnyway = function* (call: Call) {

@@ -31,7 +31,7 @@ function writeWithout(line: unknown, ignored: readonly Ignored[]): string | null
   const dropped = new Map<unknown, Set<unknown>>();
   for (const [, path, value] of ignored) {
     if (!dropped.has(value) && isRecordable(value)) continue;
-    dropped.set(value, (dropped.get(value) ?? new Set()).add(path.at(-1)));
+    dropped.getOrInsertComputed(value, () => new Set()).add(path.at(-1));
   }
   const isDropped = ([key, value]: [string, unknown]) => dropped.get(value)?.has(key) === true;
   const clear = (value: unknown): unknown => {

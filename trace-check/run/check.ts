@@ -46,7 +46,7 @@ export async function checkPaths(
     for (const section of sections) {
       const key = executionKey(section.header.value, options);
       if (key === null) await check.add([section]);
-      else executions.set(key, [...(executions.get(key) ?? []), section]);
+      else executions.getOrInsertComputed(key, () => []).push(section);
     }
   });
   const joined = [...executions].map(([execution, sections]) => ({

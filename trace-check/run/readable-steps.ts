@@ -101,7 +101,7 @@ function byExecution(sections: readonly Section[]): readonly (readonly Section[]
   for (const section of sections) {
     const key = executionKey(section.header.value, {});
     if (key === null) single.push([section]);
-    else executions.set(key, [...(executions.get(key) ?? []), section]);
+    else executions.getOrInsertComputed(key, () => []).push(section);
   }
   return [...single, ...executions.values()];
 }

@@ -87,9 +87,7 @@ export async function verifyFiles(
   );
   if (groups.length > 0) executions = await findExecutions(traces, groups.slice(-1));
   // Files may have been moved since. So a certificate is found by the number of its lines.
-  const byLength = new Map<number, Certificate[]>();
-  for (const each of all)
-    byLength.set(linesIn(each), [...(byLength.get(linesIn(each)) ?? []), each]);
+  const byLength = Map.groupBy(all, linesIn);
   const verdicts: Verified[] = [];
   for (const found of executions) {
     const execution = lateStart

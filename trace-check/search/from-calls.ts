@@ -1,6 +1,5 @@
 /** Writes the steps that the calls of a handler trace were mapped to as a certificate. */
 
-import { obtain } from "../../src/support/collections.ts";
 import type { Value } from "../../src/tla/engine/values.ts";
 import { ACTIONS } from "../kernel/actions.ts";
 import type { Certificate, Matches, Move, ReadAnswer, Runs, Start } from "../kernel/certificate.ts";
@@ -50,7 +49,7 @@ export class MoveWriter {
   }
 
   addLines(file: string, lines: readonly ParsedLine[], first: number): void {
-    const positions = obtain(this.#positions, file, () => new Map());
+    const positions = this.#positions.getOrInsertComputed(file, () => new Map());
     for (const [offset, { line }] of lines.entries()) {
       positions.set(line, first + offset);
       this.#skipped.add(first + offset);

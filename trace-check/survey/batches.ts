@@ -6,7 +6,6 @@
  * - A server lists the commands of an entry that it has not shown, as after a late start.
  */
 
-import { obtain } from "../../src/support/collections.ts";
 import type { Call, HandlerHeader } from "../read/handlers/call.ts";
 import type { Doubted } from "../verdict/doubt.ts";
 import type { Unknown } from "../verdict/findings.ts";
@@ -70,7 +69,7 @@ export class Batches {
     }
 
     this.#takeList(
-      obtain(this.#machines, server, () => new Machine()),
+      this.#machines.getOrInsertComputed(server, () => new Machine()),
       call,
     );
     if (!this.#mayBeAlone(server)) return;
@@ -126,13 +125,13 @@ export class Batches {
   #takeAnswers({ file, line, server, asked = [], answered = [] }: Call): void {
     for (const { id, command } of asked) {
       this.#commandById.set(id, command);
-      if (command !== null) obtain(this.#firstRequestLine, command, () => line);
+      if (command !== null) this.#firstRequestLine.getOrInsertComputed(command, () => line);
     }
 
     for (const { id, index } of answered) {
       const command = this.#commandById.get(id);
       if (command == null || index === null) continue;
-      const first = obtain(this.#firstAnswer, index, () => ({ id, line }));
+      const first = this.#firstAnswer.getOrInsertComputed(index, () => ({ id, line }));
       if (first.id === id || (this.#firstRequestLine.get(command) ?? line) > first.line) continue;
       this.#furtherAnswers.set(`${server} ${line} ${id}`, index);
       this.#crowded.push({ file, line, server, first: index, last: index });

@@ -73,7 +73,7 @@ export class CommandForms implements Unknown {
     if (this.#entries.has(json)) return;
 
     this.#entries.set(json, entry);
-    this.#hasMatch ||= [...this.#applied.values()].some((applied) => hasFormOf(entry, applied));
+    this.#hasMatch ||= this.#applied.values().some((applied) => hasFormOf(entry, applied));
   }
 
   #takeApplied(applied: AppliedValue & FileLocation): void {
@@ -81,7 +81,7 @@ export class CommandForms implements Unknown {
     if (isEmpty || this.isSettled || this.#applied.has(applied.json)) return;
 
     this.#applied.set(applied.json, applied);
-    this.#hasMatch = [...this.#entries.values()].some((entry) => hasFormOf(entry, applied));
+    this.#hasMatch = this.#entries.values().some((entry) => hasFormOf(entry, applied));
   }
 }
 

@@ -4,7 +4,6 @@
  * count from 0 while the others count from 1.
  */
 
-import { obtain } from "../../src/support/collections.ts";
 import type { DecodedCall, DecodedMessage } from "../kernel/read/decode.ts";
 import { isObject, toList } from "../kernel/read/json.ts";
 import type { Mapping } from "../kernel/read/mapping.ts";
@@ -95,7 +94,7 @@ export class Numbering {
     for (const it of [state, ...toList(received), ...toList(sent)] as Partial<DecodedMessage>[]) {
       const index = it.lastLogIndex ?? it.prevLogIndex;
       const isEmpty = index === -1 || (index === 0 && (it.lastLogTerm ?? it.prevLogTerm) === 0);
-      if (isEmpty) obtain(this.#firstIndexes, index + 1, () => place);
+      if (isEmpty) this.#firstIndexes.getOrInsertComputed(index + 1, () => place);
       this.isShown ||= it.term === 1 && it.lastLogTerm === 0;
       if (it.leaderCommit === -1) this.#noCommits.add(-1);
       this.#hasMinusOne ||= it.prevLogIndex === -1 || it.leaderCommit === -1;
@@ -103,7 +102,8 @@ export class Numbering {
 
     const { log, snapshotIndex = -1, lastLogTerm, commitIndex, lastApplied } = state;
     const isEmpty = log?.length === 0 || lastLogTerm === 0;
-    if (snapshotIndex === 0 && state.snapshotTerm === 0) obtain(this.#firstIndexes, 1, () => place);
+    if (snapshotIndex === 0 && state.snapshotTerm === 0)
+      this.#firstIndexes.getOrInsertComputed(1, () => place);
     this.#hasCommitIndex ||= commitIndex !== undefined;
     if (commitIndex === -1) this.#noCommits.add(-1);
     // A snapshot with a term may end at index 0.
@@ -304,7 +304,7 @@ export class Numbering {
     const indexes = new Set(claims.map(({ index }) => index));
     const lowest = Math.min(...indexes);
     const skipsFirst = [...entries].some(
-      ([index, all]) => index <= lowest && ![...all.values()].some(maySkip),
+      ([index, all]) => index <= lowest && !all.values().some(maySkip),
     );
     // But the first command need not have an answer.
     return !skipsFirst || (place === "answered" && indexes.size >= 3);

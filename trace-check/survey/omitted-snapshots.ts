@@ -3,7 +3,6 @@
  * fields leaves that index out, and its log then seems to begin at the first entry.
  */
 
-import { obtain } from "../../src/support/collections.ts";
 import type { DecodedCall } from "../kernel/read/decode.ts";
 import type { FileLocation } from "../read/files/traces.ts";
 import type { Call } from "../read/handlers/call.ts";
@@ -22,7 +21,7 @@ export class OmittedSnapshots implements Unknown {
   /** Takes a canonical line of a handler trace. */
   takeCall({ server, state, restarted }: DecodedCall, { file, line }: FileLocation): void {
     const { log, snapshotIndex } = state ?? {};
-    const last = obtain(this.#last, server, () => ({ index: -1, isEmpty: true }));
+    const last = this.#last.getOrInsertComputed(server, () => ({ index: -1, isEmpty: true }));
     if (snapshotIndex === -1) this.#firstIndex = 0;
     if (log !== undefined) last.isEmpty = log.length === 0;
 
@@ -35,7 +34,7 @@ export class OmittedSnapshots implements Unknown {
     // Some encoders drop a 0. So a restart without the index may really have lost its snapshot.
     if (restarted) last.index = -1;
     if (last.index >= this.#firstIndex)
-      obtain(this.#omitted, file, () => new Map()).set(line, last.index);
+      this.#omitted.getOrInsertComputed(file, () => new Map()).set(line, last.index);
   }
 
   /** The call with the index that it leaves out. Harm must show in that reading. */

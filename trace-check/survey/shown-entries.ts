@@ -1,6 +1,5 @@
 /** The entries that the lines of a trace have shown so far, in logs and in requests. */
 
-import { obtain } from "../../src/support/collections.ts";
 import type { DecodedWireLine } from "../kernel/read/decode.ts";
 import { toList } from "../kernel/read/json.ts";
 import type { Call, LoggedEntry } from "../read/handlers/call.ts";
@@ -43,7 +42,7 @@ export class ShownEntries {
   }
 
   #add(server: string, from: number, entries: readonly LoggedEntry[]): void {
-    const indexes = obtain(this.#indexes, server, () => new Set());
+    const indexes = this.#indexes.getOrInsertComputed(server, () => new Set());
     for (const [offset, entry] of entries.entries()) {
       const index = from + offset;
       indexes.add(index);
@@ -55,7 +54,7 @@ export class ShownEntries {
         if (voter !== undefined && other === undefined) this.soleVoters.add(voter);
       for (const json of batchOf(entry)?.keys() ?? []) this.parts.add(json);
       if (index <= MAX_KEPT_INDEX)
-        obtain(this.first, index, () => new Map()).set(entryJson(entry), entry);
+        this.first.getOrInsertComputed(index, () => new Map()).set(entryJson(entry), entry);
     }
   }
 }

@@ -48,8 +48,8 @@ export class Start implements Unknown {
 
   /** Whether some server has run before its first line. */
   get seemsLate(): boolean {
-    if (this.#isLate && [...this.#servers.values()].some(({ isShown }) => !isShown)) return true;
-    return this.#pastOfCluster !== null || [...this.#servers.values()].some(({ past }) => past);
+    if (this.#isLate && this.#servers.values().some(({ isShown }) => !isShown)) return true;
+    return this.#pastOfCluster !== null || this.#servers.values().some(({ past }) => past);
   }
 
   /** The lines of each server must come in their order. */

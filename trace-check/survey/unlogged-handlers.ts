@@ -1,6 +1,5 @@
 /** Whether a kind of message is logged at only one of its two ends. */
 
-import { obtain } from "../../src/support/collections.ts";
 import { type DecodedCall, type DecodedWireLine, isOutsideRaft } from "../kernel/read/decode.ts";
 import { toList } from "../kernel/read/json.ts";
 import type { FileLocation } from "../read/files/traces.ts";
@@ -101,7 +100,7 @@ export class UnloggedHandlers implements Unknown {
     for (const end of ["sent", "received"] as const) {
       for (const message of toList(line[end])) {
         if (isOutsideRaft(message)) continue;
-        const { byPeer } = obtain(this.#tallies[end], message.type, () => ({
+        const { byPeer } = this.#tallies[end].getOrInsertComputed(message.type, () => ({
           first,
           byPeer: new Map(),
         }));

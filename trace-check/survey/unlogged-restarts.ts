@@ -1,6 +1,5 @@
 /** Whether servers seem to restart, in a trace that never logs `restarted`. */
 
-import { obtain } from "../../src/support/collections.ts";
 import type { DecodedCall, DecodedWireLine } from "../kernel/read/decode.ts";
 import { toList } from "../kernel/read/json.ts";
 import type { FileLocation } from "../read/files/traces.ts";
@@ -102,7 +101,9 @@ export class UnloggedRestarts implements Unknown {
   }
 
   #findMachine(server: string): Machine {
-    return obtain(this.#machines, server, () => ({ reached: Number.NEGATIVE_INFINITY }));
+    return this.#machines.getOrInsertComputed(server, () => ({
+      reached: Number.NEGATIVE_INFINITY,
+    }));
   }
 }
 

@@ -1,6 +1,5 @@
 /** Looks for harm in a step trace, also behind the event at which it leaves the specification. */
 
-import { obtain } from "../../src/support/collections.ts";
 import type { TraceEvent } from "../../src/trace/format.ts";
 import type { LoadedTrace } from "../read/files/traces.ts";
 import type { SeenHarm } from "../verdict/findings.ts";
@@ -28,7 +27,7 @@ export function findHarmInSteps({ trace, locationOf }: LoadedTrace): SeenHarm | 
   const reads = trace.header.execution === undefined ? new Reads(hasCommand) : null;
 
   for (const [position, event] of trace.events.entries()) {
-    const server = obtain(servers, event.server, () => ({
+    const server = servers.getOrInsertComputed(event.server, () => ({
       term: trace.header.initial?.[event.server]?.currentTerm,
       commitIndex: 0,
       entries: new Map(),
@@ -41,7 +40,7 @@ export function findHarmInSteps({ trace, locationOf }: LoadedTrace): SeenHarm | 
 
     for (const [rule, subject, value] of listClaims(server, event)) {
       const json = JSON.stringify(value ?? null);
-      const first = obtain(firsts, subject, () => ({ json, position }));
+      const first = firsts.getOrInsertComputed(subject, () => ({ json, position }));
       if (first.json === json) continue;
 
       const other = locationOf(first.position);
@@ -74,7 +73,7 @@ class Reads {
       this.#applied = Math.max(this.#applied, index);
     if (action !== "ReadRequest" && action !== "AnswerRead") return null;
 
-    const needed = obtain(this.#needed, `${server} ${round} ${index}`, () =>
+    const needed = this.#needed.getOrInsertComputed(`${server} ${round} ${index}`, () =>
       action === "ReadRequest" ? this.#applied : 0,
     );
     if (action === "ReadRequest" || Math.max(index, commitIndex) >= needed) return null;

@@ -1,8 +1,3 @@
-/**
- * Watches a group of servers in a calm phase, and counts in the Raft's own terms: tenures, elections
- * and exchanges. A busy machine makes all of them rare, so it gives no evidence of a stall.
- */
-import { obtain } from "../../support/collections.ts";
 import type { Cluster } from "./cluster.ts";
 import { isLeaders, type Message } from "./message.ts";
 import { NEVER, type Server } from "./server.ts";
@@ -89,7 +84,7 @@ export class Watch {
   }
 
   exchangesOf(server: Server): Exchanges {
-    return obtain(this.#exchanges, server, () => ({
+    return this.#exchanges.getOrInsertComputed(server, () => ({
       requestAt: NEVER,
       snapshotAt: NEVER,
       replyAt: NEVER,

@@ -34,7 +34,7 @@ export async function withGradedFiles<Result>(
   const canCopy = !needsPackages || existsSync(join(folder, "node_modules"));
   if (leftOut !== null) warn(`${leftOut}${canCopy ? " These tests leave the same out." : ""}`);
   // Only a file in UTF-16 is a string here. Grading converts it.
-  const isConverted = [...files.values()].some((content) => typeof content === "string");
+  const isConverted = files.values().some((content) => typeof content === "string");
   if (!canCopy || (leftOut === null && !isOfEarlierRelease && !isConverted))
     return await use(folder);
   return await withScratchFolder("lockstep-graded-", (copy) => {

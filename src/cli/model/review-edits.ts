@@ -95,7 +95,9 @@ export function reviewEdits(home: string): Review {
   const touched = new Set([...changed, ...removed].map(({ file }) => file));
   const isTouched = (proof: string) =>
     touched.has(STATEMENTS) ||
-    [...readModules(proof, folders).keys()].some((module) => touched.has(`${module}.tla`));
+    readModules(proof, folders)
+      .keys()
+      .some((module) => touched.has(`${module}.tla`));
   return {
     text: `${JSON.stringify(tabulateParts(parts), null, 2)}\n`,
     proofs: [...CERTIFYING_PROOFS, REPLACEMENTS_PROOF].filter(isTouched),

@@ -196,10 +196,10 @@ async function runWithoutByteOrderMark(run: TlcRun): Promise<TlcReport> {
 const COMPILERS = new WeakMap<CustomModel, ModelCompiler>();
 
 function compilerOf(custom: CustomModel, io: CommandIo): ModelCompiler {
-  const compiler =
-    COMPILERS.get(custom) ??
-    new ModelCompiler((why) => locateChecker(io, whySany(why)), foldersOf(custom));
-  COMPILERS.set(custom, compiler);
+  const compiler = COMPILERS.getOrInsertComputed(
+    custom,
+    () => new ModelCompiler((why) => locateChecker(io, whySany(why)), foldersOf(custom)),
+  );
   return compiler;
 }
 

@@ -29,8 +29,7 @@ export class Contract {
   }
 
   leads(server: string, term: number): string | null {
-    const first = this.#leaders.get(term) ?? server;
-    this.#leaders.set(term, first);
+    const first = this.#leaders.getOrInsertComputed(term, () => server);
     return first === server ? null : `says in GetState that it leads term ${term}, as ${first} did`;
   }
 
@@ -66,8 +65,7 @@ export class Contract {
 
   /** Each command is started once, so it has one index. @returns what has shown another one */
   #place(command: number, index: number, how: string): string | null {
-    const first = this.#indexes.get(command) ?? { index, how };
-    this.#indexes.set(command, first);
+    const first = this.#indexes.getOrInsertComputed(command, () => ({ index, how }));
     return first.index === index ? null : `${first.how} index ${first.index}`;
   }
 }

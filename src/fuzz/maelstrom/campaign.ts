@@ -221,8 +221,10 @@ async function runAndCheck(
     const own = resolve(folder, server);
     mkdirSync(own, { recursive: true });
     // A restarted node goes on with the same file.
-    const stderr = stderrs.get(server) ?? new StderrFile(join(folder, `${server}.stderr.log`));
-    stderrs.set(server, stderr);
+    const stderr = stderrs.getOrInsertComputed(
+      server,
+      () => new StderrFile(join(folder, `${server}.stderr.log`)),
+    );
     const env = { ...options.env, LOCKSTEP_NODE_DIR: own };
     const cwd = sharesFolder ? "." : own;
     return startProcess({ command, cwd, env, onStderr: stderr.write }, events);

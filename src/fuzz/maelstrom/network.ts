@@ -116,8 +116,7 @@ export class Network {
   /** Delivers a packet soon. Each timer takes the oldest packet of the link, so the order stays. */
   #arriveInOrder(packet: Packet): void {
     const link = `${packet.from} ${packet.to}`;
-    const queue = this.#queues.get(link) ?? [];
-    this.#queues.set(link, queue);
+    const queue = this.#queues.getOrInsertComputed(link, () => []);
     queue.push(packet);
     const hundredthOfTimeout = Math.floor(this.timeout / 100);
     // The short wait lets a fault begin between the sending of a message and its arrival.

@@ -140,8 +140,7 @@ export class Nodes {
   deliver(envelope: Envelope, before: () => void = () => {}): void {
     const incarnation = this.#incarnations.get(envelope.dest);
     if (incarnation?.state !== "running") {
-      const waiting = this.#waiting.get(envelope.dest) ?? [];
-      this.#waiting.set(envelope.dest, waiting);
+      const waiting = this.#waiting.getOrInsertComputed(envelope.dest, () => []);
       if (waiting.length < MAX_WAITING) waiting.push(() => this.deliver(envelope, before));
     } else if (!incarnation.process.isFull()) {
       before();

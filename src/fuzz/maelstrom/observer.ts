@@ -105,8 +105,7 @@ export class Observer {
 
   #observedOf(server: string): Observed {
     const first = { term: 0, heard: { term: 0, end: 0, id: 0 }, asked: { term: -1, by: "" } };
-    const observed = this.#observed.get(server) ?? first;
-    this.#observed.set(server, observed);
+    const observed = this.#observed.getOrInsertComputed(server, () => first);
     return observed;
   }
 

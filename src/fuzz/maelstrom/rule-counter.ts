@@ -91,8 +91,7 @@ export class RuleCounter {
   /** Takes the next line after the header. */
   take(line: object): void {
     const { server: name, sent, received } = line as Line;
-    const server = this.#servers.get(name) ?? new Server();
-    this.#servers.set(name, server);
+    const server = this.#servers.getOrInsertComputed(name, () => new Server());
     if (sent !== undefined) this.#send(name, server, sent);
     else if (received !== undefined) this.#receive(name, server, received);
     else this.#restart(name, server);

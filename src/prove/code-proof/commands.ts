@@ -116,7 +116,7 @@ export function commandOfConfiguration(configuration: Value): Term {
     if (each.kind !== "object" || each.of || each.isPartial)
       unsupported(`JSON of ${describe(each)}`);
     const { fields } = reading(each);
-    const other = [...fields.keys()].find((name) => ![...SETS, ...HOST_FIELDS].includes(name));
+    const other = fields.keys().find((name) => ![...SETS, ...HOST_FIELDS].includes(name));
     if (other !== undefined) unsupported(`the field ${other} in a configuration`);
     // `parse` gives back only these two.
     split(fields.get("addresses") ?? UNDEFINED, (data) =>

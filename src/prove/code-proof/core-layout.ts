@@ -303,7 +303,6 @@ const known = new WeakMap<Program, Layouts>();
 
 /** The layouts of a core. @throws RefusedError for a type that has none */
 export function layoutsOf(program: Program): Layouts {
-  const layouts = known.get(program) ?? new Layouts(program.files);
-  known.set(program, layouts);
+  const layouts = known.getOrInsertComputed(program, () => new Layouts(program.files));
   return layouts;
 }

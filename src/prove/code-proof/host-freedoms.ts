@@ -63,7 +63,7 @@ const COUNTS = "HandleAppendEntriesResponse";
 
 /** Any arguments of an action. */
 function argumentsOf({ program }: Subject, contracts: Contracts, action: string): SpecArguments {
-  const node = [...program.functions.values()].find((each) => actionOf(each) === action);
+  const node = program.functions.values().find((each) => actionOf(each) === action);
   const all = node === undefined ? [] : parametersOf(program, node);
   const parameters = all[0]?.type === "Server" ? all.slice(1) : [];
   const args = parameters.map(({ layout, name }) => contracts.any(layout, `${action}-${name}`));

@@ -195,8 +195,7 @@ const specs = new WeakMap<ProofTree, Spec>();
 
 /** A spec keeps what it has translated, so all proofs with one tree share one. */
 export function specOf(tree: ProofTree): Spec {
-  const spec = specs.get(tree) ?? new Spec(tree);
-  specs.set(tree, spec);
+  const spec = specs.getOrInsertComputed(tree, () => new Spec(tree));
   return spec;
 }
 

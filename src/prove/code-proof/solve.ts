@@ -127,8 +127,7 @@ export interface SolveOptions {
  * `run.given`, and never changes the old one.
  */
 export function groupsOf(obligations: readonly Obligation[]): Obligation[][] {
-  const groups = new Map<readonly Term[], Obligation[]>();
-  for (const each of obligations) groups.set(each.given, [...(groups.get(each.given) ?? []), each]);
+  const groups = Map.groupBy(obligations, (each) => each.given);
   return [...groups.values()];
 }
 
@@ -250,8 +249,7 @@ const digests = new WeakMap<object, string>();
 /** Obligations with the same digest are the same formula. */
 function digestOf(obligation: Obligation): string {
   const of = (key: object, script: () => string) => {
-    const known = digests.get(key) ?? digest(script());
-    digests.set(key, known);
+    const known = digests.getOrInsertComputed(key, () => digest(script()));
     return known;
   };
   const { given, goal } = obligation;

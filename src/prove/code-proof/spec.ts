@@ -104,7 +104,7 @@ export class Spec {
       const action = name.slice(2);
       // Several disjuncts may call one action, each with its own sets. `isInNext` accepts any of
       // them.
-      this.#calls.set(action, [...(this.#calls.get(action) ?? []), { call: expr, around }]);
+      this.#calls.getOrInsertComputed(action, () => []).push({ call: expr, around });
       this.#requireNoReadsOfNetwork(expr);
     } else if (operator === "\\lor")
       for (const each of operands(expr)) this.#findCalls(each, around);

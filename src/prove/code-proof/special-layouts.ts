@@ -93,7 +93,7 @@ function anyResult(): Value {
 function isPlain(value: Value): boolean {
   return cases(value).every(([, each]) => {
     if (each.kind === "object") {
-      return isFrozen(each) && !each.of && [...each.fields.values()].every(isPlain);
+      return isFrozen(each) && !each.of && each.fields.values().every(isPlain);
     }
     if (each.kind === "array") return isFrozen(each) && each.isArbitrary === true;
     return ["term", "list", "opaque", "null", "undefined"].includes(each.kind);

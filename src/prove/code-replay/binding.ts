@@ -54,8 +54,7 @@ const elements = new WeakMap<ArrayRef, Value[]>();
 
 /** It takes long to make the terms of an element, so they are kept. */
 export function elementOf(array: ArrayRef, index: number): Value {
-  const made = elements.get(array) ?? [];
-  elements.set(array, made);
+  const made = elements.getOrInsertComputed(array, () => []);
   made[index] ??= array.at(int(index));
   return made[index];
 }

@@ -156,8 +156,10 @@ const compiled = new Map<string, string>();
 
 function javaScriptOf(text: string): string {
   const compilerOptions = { module: ts.ModuleKind.CommonJS, target: ts.ScriptTarget.ES2022 };
-  const script = compiled.get(text) ?? ts.transpileModule(text, { compilerOptions }).outputText;
-  compiled.set(text, script);
+  const script = compiled.getOrInsertComputed(
+    text,
+    () => ts.transpileModule(text, { compilerOptions }).outputText,
+  );
   return script;
 }
 

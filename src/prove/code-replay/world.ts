@@ -174,11 +174,7 @@ export class World {
 
   /** The value of a term without variables, which is computed once. */
   protected closed(term: Term, key: Term | string): Datum {
-    const known = this.known.get(key);
-    if (known !== undefined) return known;
-    const datum = this.compute(term);
-    this.known.set(key, datum);
-    return datum;
+    return this.known.getOrInsertComputed(key, () => this.compute(term));
   }
 
   /** The value of a term. A connective evaluates only the operands that it needs. */

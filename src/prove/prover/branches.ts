@@ -232,7 +232,7 @@ class BranchFinder {
       if (
         after?.guard !== before.guard ||
         other !== undefined ||
-        [...after.next.keys()].some((each) => !before.next.has(each) && !ghosts.has(each))
+        after.next.keys().some((each) => !before.next.has(each) && !ghosts.has(each))
       ) {
         invalid(`${name} must only assign variables of the proof`, note.place);
       }

@@ -44,7 +44,7 @@ function modulesOf(file: string): Modules {
   const usual = readModules(root, [folder, ...libraries]);
   const isOnlyHere = (name: string) =>
     !usual.has(name) && !STANDARD_MODULES.has(name) && existsSync(`${name}.tla`);
-  const needsCurrent = [...usual.values()].some(({ text }) => listImports(text).some(isOnlyHere));
+  const needsCurrent = usual.values().some(({ text }) => listImports(text).some(isOnlyHere));
   const modules = needsCurrent ? readModules(root, [folder, process.cwd(), ...libraries]) : usual;
 
   for (const [name, module] of modules) {

@@ -154,8 +154,7 @@ const keys = new WeakMap<Term, string>();
 
 /** Formulas that differ only in the names of bound variables have the same key. */
 function keyOf(formula: Term): string {
-  const key = keys.get(formula) ?? canonical(formula);
-  keys.set(formula, key);
+  const key = keys.getOrInsertComputed(formula, () => canonical(formula));
   return key;
 }
 

@@ -88,7 +88,7 @@ export function outlineOf(syntax: Syntax): Outline {
 
 /** The axioms that a hint names. No obligation has the others. */
 export function usedAxioms({ axioms, hints }: Outline): string[] {
-  return axioms.filter((name) => [...hints.values()].some((list) => list.includes(name)));
+  return axioms.filter((name) => hints.values().some((list) => list.includes(name)));
 }
 
 /** A stage with a rank is about a step. Any other is about a state. */

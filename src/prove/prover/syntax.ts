@@ -206,7 +206,7 @@ export class Syntax {
 
   /** Whether the expression is inside an instantiated module. */
   isInstantiated({ names }: ScopedExpr): boolean {
-    return [...names.keys()].some((id) => typeof id === "number" && this.tree.declarations.has(id));
+    return names.keys().some((id) => typeof id === "number" && this.tree.declarations.has(id));
   }
 
   /**

@@ -197,8 +197,7 @@ export function canonical({ text, free }: Pick<Term, "text" | "free">): string {
   const names = new Map<string, string>();
   return text.replace(/\?\d+/g, (name) => {
     if (kept.has(name)) return name;
-    const renamed = names.get(name) ?? `$${names.size}`;
-    names.set(name, renamed);
+    const renamed = names.getOrInsertComputed(name, () => `$${names.size}`);
     return renamed;
   });
 }

@@ -87,7 +87,7 @@ export class LocalCluster {
 
   /** Starts a server that waits to be added; null if no more may join. */
   join(): string | null {
-    const next = [...this.#ports.keys()].find((id) => !this.#processes.has(id));
+    const next = this.#ports.keys().find((id) => !this.#processes.has(id));
     if (next === undefined) return null;
     this.#begin(next);
     return next;

@@ -48,8 +48,7 @@ export type QuietLog = (
 export function quietLog(log: Log, now: () => number = () => performance.now()): QuietLog {
   const kinds = new Map<string, Kind>();
   return (level, message, subject, fields = {}, kind = message.replaceAll(/\d+/g, "#")) => {
-    const ofKind = kinds.get(kind) ?? { lastLines: new Map(), leftOut: 0 };
-    kinds.set(kind, ofKind);
+    const ofKind = kinds.getOrInsertComputed(kind, () => ({ lastLines: new Map(), leftOut: 0 }));
     const time = now();
     const last = ofKind.lastLines.get(subject);
     if (last !== undefined && time - last.at < QUIET_MILLISECONDS) {

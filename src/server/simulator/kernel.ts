@@ -184,8 +184,7 @@ export class Kernel {
   #entryOf(process: Process): ProcessEntry {
     const start = this.#processes.size + 1;
     const onHost = { process, namespace: HOST_NAMESPACE, pid: 100 + start, start };
-    const entry = this.#processes.get(process) ?? onHost;
-    this.#processes.set(process, entry);
+    const entry = this.#processes.getOrInsertComputed(process, () => onHost);
     return entry;
   }
 
@@ -197,8 +196,8 @@ export class Kernel {
   /** The living process that has this id in the namespace of the current one. */
   #visible(pid: number): ProcessEntry | undefined {
     const { namespace } = this.#current;
-    return [...this.#processes.values()].find(
-      (entry) => entry.process.isAlive && entry.namespace === namespace && entry.pid === pid,
-    );
+    return this.#processes
+      .values()
+      .find((entry) => entry.process.isAlive && entry.namespace === namespace && entry.pid === pid);
   }
 }

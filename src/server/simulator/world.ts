@@ -86,8 +86,10 @@ export class World {
 
   /** The random numbers of one part. One more message or flush then changes no other part's. */
   stream(name: string): Random {
-    const stream = this.#streams.get(name) ?? new Random(scatter(this.#seed, ...Buffer.from(name)));
-    this.#streams.set(name, stream);
+    const stream = this.#streams.getOrInsertComputed(
+      name,
+      () => new Random(scatter(this.#seed, ...Buffer.from(name))),
+    );
     return stream;
   }
 

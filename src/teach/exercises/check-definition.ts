@@ -85,8 +85,7 @@ export function checkDefinition(
 function remembering(parse: ModuleParser): ModuleParser {
   const parsed = new Map<string, ReturnType<ModuleParser>>();
   return (module, text) => {
-    const syntax = parsed.get(text) ?? parse(module, text);
-    parsed.set(text, syntax);
+    const syntax = parsed.getOrInsertComputed(text, () => parse(module, text));
     return syntax;
   };
 }
@@ -198,7 +197,7 @@ function shownSteps(trace: readonly ShownStep[]): readonly ShownStep[] {
 }
 
 function isTooLong(log: PrintedValue | undefined): boolean {
-  if (log?.kind === "function") return [...log.parts.values()].some(isTooLong);
+  if (log?.kind === "function") return log.parts.values().some(isTooLong);
   return log?.kind === "sequence" && log.items.length > MAX_DRAWN_ENTRIES;
 }
 

@@ -124,17 +124,17 @@ export class Definitions {
 
   /** Whether an expression has a prime, or an operator such as UNCHANGED, outside ENABLED. */
   hasPrime(expression: Argument): boolean {
-    const isPrimed =
-      this.#primed.get(expression) ??
-      this.usesBuiltin(expression, ({ spansStates, form }) => spansStates && form !== "enabled");
-    this.#primed.set(expression, isPrimed);
+    const isPrimed = this.#primed.getOrInsertComputed(expression, () =>
+      this.usesBuiltin(expression, ({ spansStates, form }) => spansStates && form !== "enabled"),
+    );
     return isPrimed;
   }
 
   /** The parameters that an expression uses, directly or through a LET or a LAMBDA. */
   parametersIn(expression: Argument): readonly Id[] {
-    const found = this.#parameters.get(expression) ?? this.#findParameters(expression, new Set());
-    this.#parameters.set(expression, found);
+    const found = this.#parameters.getOrInsertComputed(expression, () =>
+      this.#findParameters(expression, new Set()),
+    );
     return found;
   }
 

@@ -74,7 +74,7 @@ export function mustExpand(
 
 /** Whether the substitutions use none of the local names around them, and stand under no prime. */
 function isClosed(analysis: Analysis, { substitutions }: InstanceScope): boolean {
-  return [...substitutions.values()].every(({ argument, context }) => {
+  return substitutions.values().every(({ argument, context }) => {
     if (context.isPrimed || (context.instance && !isClosed(analysis, context.instance)))
       return false;
     return [...subexpressions(argument)].every((each) => {

@@ -46,7 +46,7 @@ export function instanceOf(
 ): InstanceScope | null {
   if (instance === null) return null;
   const declarations = analysis.declarationsIn(definition.id);
-  return [...instance.substitutions.keys()].some((id) => declarations.has(id)) ? instance : null;
+  return instance.substitutions.keys().some((id) => declarations.has(id)) ? instance : null;
 }
 
 /**

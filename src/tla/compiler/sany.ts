@@ -130,9 +130,10 @@ async function exportInPool(
 ): Promise<string | null> {
   if (++specCount <= 2) return null;
   const key = `${java}\n${jar}`;
-  const pool =
-    pools.get(key) ?? new JvmPool({ java, classPath: [jar], flags: FLAGS, program: PROGRAM });
-  pools.set(key, pool);
+  const pool = pools.getOrInsertComputed(
+    key,
+    () => new JvmPool({ java, classPath: [jar], flags: FLAGS, program: PROGRAM }),
+  );
   const written: string[] = [];
   const done = await pool.run(() => args.join("\t"), {
     onText: (text) => written.push(text),

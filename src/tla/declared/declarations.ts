@@ -43,8 +43,7 @@ const known = new WeakMap<SpecTree, Declarations>();
 
 /** Both lists are empty for a spec that does not extend Raft. */
 export function readDeclarations(tree: SpecTree): Declarations {
-  const declarations = known.get(tree) ?? collect(tree);
-  known.set(tree, declarations);
+  const declarations = known.getOrInsertComputed(tree, () => collect(tree));
   return declarations;
 }
 
@@ -81,7 +80,7 @@ function groupRecords(definitions: readonly Definition[], tree: SpecTree) {
     }
     const constant = appliedIn(fields.get("type"), tree);
     if (constant !== null)
-      groups.set(constant, [...(groups.get(constant) ?? []), { place: node.place, fields }]);
+      groups.getOrInsertComputed(constant, () => []).push({ place: node.place, fields });
   }
   return groups;
 }

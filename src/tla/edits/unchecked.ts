@@ -279,7 +279,10 @@ class Comparison {
     if (findHome(file) === home && writtenFolders(home).includes(realpathSync(dirname(file)))) {
       // A new module belongs to the spec if one of the spec's modules imports it.
       const imports = (name: string) =>
-        [...this.#uses.scope(name).values()].some((each) => each.module === module);
+        this.#uses
+          .scope(name)
+          .values()
+          .some((each) => each.module === module);
       return digests !== undefined || Object.keys(accepted).some(imports) ? "spec" : "other";
     }
     if (digests === undefined) return "other";

@@ -74,8 +74,7 @@ export function listUsed(
     else replaced.set(unit, replacement);
   }
 
-  const byName = new Map<string, Unit[]>();
-  for (const unit of uses.units) byName.set(unit.name, [...(byName.get(unit.name) ?? []), unit]);
+  const byName = Map.groupBy(uses.units, (unit) => unit.name);
   // An INSTANCE replaces a constant or a variable by the definition with the same name.
   const resolve = (module: string, word: string) => {
     const unit = uses.scope(module).get(word);

@@ -298,8 +298,10 @@ export class Levels {
     });
     // `body` may use the names around the INSTANCE. The definitions that it calls see only `module`.
     const key = replaced.join(" ");
-    const module = this.#instances.get(key) ?? new Scope(null, { isAsWritten: false });
-    this.#instances.set(key, module);
+    const module = this.#instances.getOrInsertComputed(
+      key,
+      () => new Scope(null, { isAsWritten: false }),
+    );
     const scope = new Scope(outer, { isAsWritten: false }, module);
     for (const [declaration, level] of replaced) {
       module.names.set(declaration, level);
@@ -356,13 +358,14 @@ export class Levels {
 
   /** The constants of a module without variables and primes may be replaced by variables. */
   #isConstantModule(module: ModuleScope): boolean {
-    const isConstant =
-      this.#constantModules.get(module) ??
-      (module
-        .idsOf("declaration")
-        .every((id) => this.#tables.declarations.get(id)?.kind === "constant") &&
-        [...module.formulas].every((formula) => this.check(formula) === CONSTANT));
-    this.#constantModules.set(module, isConstant);
+    const isConstant = this.#constantModules.getOrInsertComputed(
+      module,
+      () =>
+        module
+          .idsOf("declaration")
+          .every((id) => this.#tables.declarations.get(id)?.kind === "constant") &&
+        [...module.formulas].every((formula) => this.check(formula) === CONSTANT),
+    );
     return isConstant;
   }
 }

@@ -58,7 +58,7 @@ export function traceActions(vocabulary: Vocabulary): string {
 function messageTypes({ messages }: Vocabulary): readonly string[] {
   const byInvariant = new Map<string, string[]>();
   for (const [type, { invariant }] of messages) {
-    byInvariant.set(invariant, [...(byInvariant.get(invariant) ?? []), type]);
+    byInvariant.getOrInsertComputed(invariant, () => []).push(type);
   }
   const [raft, ...others] = byInvariant;
   return [

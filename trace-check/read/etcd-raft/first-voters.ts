@@ -51,9 +51,9 @@ export class FirstVoters {
 
   /** Finds a server that has a further voter at the same commit index. */
   #findOther({ server, incoming, commit, line }: EtcdEvent): Doubt | undefined {
-    const other = [...this.#logged.values()].find(
-      (it) => it.commit === commit && it.incoming.some((voter) => !incoming.includes(voter)),
-    );
+    const other = this.#logged
+      .values()
+      .find((it) => it.commit === commit && it.incoming.some((voter) => !incoming.includes(voter)));
     if (other === undefined) return undefined;
     const problem = `server ${server} begins with the voters ${incoming.join(", ")}, and server ${other.server} with ${other.incoming.join(", ")}`;
     return { line: Math.min(line, other.line), problem };

@@ -54,7 +54,7 @@ export class KnownTraces {
   /** Whether such a line has a message, a state or a step. */
   isOfProtocol(record: Fields): boolean {
     if (!this.hasHeaders) return true;
-    return [...this.#readers.values()].some((it) => it.isLine(record) && it.isOfProtocol(record));
+    return this.#readers.values().some((it) => it.isLine(record) && it.isOfProtocol(record));
   }
 
   /** Whether such a line has nothing but a restart. */
@@ -89,8 +89,10 @@ export class KnownTraces {
       .map(String)
       .filter((entry) => findFaultInEntry(entry) === null);
     const key = JSON.stringify([header.format, "server" in header, entries]);
-    const reader = this.#readers.get(key) ?? new TraceReader(header, entries, this.servers);
-    this.#readers.set(key, reader);
+    const reader = this.#readers.getOrInsertComputed(
+      key,
+      () => new TraceReader(header, entries, this.servers),
+    );
     reader.addHeader(header);
     return reader;
   }

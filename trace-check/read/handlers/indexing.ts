@@ -160,7 +160,7 @@ export class Indexing {
     // An initial state fixes nothing: it may have commits before any line has logged the numbering.
     this.#isFixed ||= !call.isInitial && (call.state.commitIndex ?? 0) > 1;
     if (!this.#needsConverting && this.#hasPlaceholder !== true) return call;
-    const converted = this.#converted.get(call) ?? {
+    const converted = this.#converted.getOrInsertComputed(call, () => ({
       ...call,
       received: call.received === null ? null : this.#message(call.received),
       sent: call.sent.map((message) => this.#message(message)),
@@ -168,8 +168,7 @@ export class Indexing {
       otherSent: call.otherSent?.map((message) => this.#shifted(message)),
       state: this.#state(call.state),
       answered: call.answered?.map((answer) => this.#shifted(answer)),
-    };
-    this.#converted.set(call, converted);
+    }));
     return converted;
   }
 

@@ -94,8 +94,7 @@ export class References {
     if (!this.#hasFields) return;
     const key = `${index} ${entry.term}`;
     const own = this.#fields.get(entry) ?? new Map<string, string>();
-    const first = this.#first.get(key) ?? new Map();
-    this.#first.set(key, first);
+    const first = this.#first.getOrInsertComputed(key, () => new Map());
     // A field that an earlier log of this entry lacked was empty there.
     for (const [name, json] of own) {
       if (wasInLog && !first.get(name)?.isInLog) first.set(name, { json: "empty", isInLog });

@@ -107,7 +107,7 @@ function formGroups(all: readonly Sighting[]): readonly Group[] {
     kinds.set(name, kind);
   }
 
-  const byPrefix = groupBy(all, ({ plan: { place, scope }, name }) =>
+  const byPrefix = Map.groupBy(all, ({ plan: { place, scope }, name }) =>
     writePrefix(place, mixed.has(name) ? scope : writeType(name)),
   );
   return [...byPrefix].map(([prefix, sightings]) => {

@@ -45,12 +45,3 @@ export const isMissing = (value: unknown) => value === undefined || value === nu
 /** The length of a list, or a value as a number. */
 export const measure = (value: unknown) => (Array.isArray(value) ? value.length : Number(value));
 
-/** The groups keep the order of their first items. */
-export function groupBy<Item>(items: readonly Item[], findKey: (item: Item) => string) {
-  const groups = new Map<string, Item[]>();
-  for (const item of items) {
-    const key = findKey(item);
-    if (groups.get(key)?.push(item) === undefined) groups.set(key, [item]);
-  }
-  return groups;
-}

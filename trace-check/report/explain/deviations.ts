@@ -155,7 +155,7 @@ function remainingDifferences(own: Deviation, left: Deviation | null) {
   const isKnown = ({ name, part }: EventDifference) =>
     own.differences.some((each) => each.name === name && each.part === part);
   if (!left?.isComplete || !left.differences.every(isKnown)) return null;
-  if ([...left.operators.keys()].some((location) => !own.operators.has(location))) return null;
+  if (left.operators.keys().some((location) => !own.operators.has(location))) return null;
   // `Guards` ignores removed rules. So the action's own conjuncts show which guards are still
   // false.
   const gone = [...own.operators].flatMap(([location, name]) =>

@@ -3,7 +3,6 @@
  * got the entries and its term, and when it restarted. One pass over the trace finds all of it.
  */
 
-import { obtain } from "../../../src/support/collections.ts";
 import type { Work } from "../../read/files/work.ts";
 import type { At, MessageEvent, WireEvent } from "../../read/wire/format.ts";
 import type { WireReader } from "../../read/wire/read.ts";
@@ -116,8 +115,8 @@ function* describeReplies(events: readonly WireEvent[]): Generator<[At, string]>
 }
 
 function join(clusters: Map<string, string[]>, one: string, other: string): void {
-  const own = obtain(clusters, one, () => [one]);
-  const others = obtain(clusters, other, () => [other]);
+  const own = clusters.getOrInsertComputed(one, () => [one]);
+  const others = clusters.getOrInsertComputed(other, () => [other]);
   if (own === others) return;
   own.push(...others);
   for (const server of others) clusters.set(server, own);
@@ -203,7 +202,10 @@ class Past {
 
   #listAlike(event: MessageEvent): MessageEvent[] {
     const { from, term, type } = event.message;
-    return obtain(this.#kept, `${from} ${term} ${type} ${this.#listCarried(event)}`, () => []);
+    return this.#kept.getOrInsertComputed(
+      `${from} ${term} ${type} ${this.#listCarried(event)}`,
+      () => [],
+    );
   }
 
   #takeSend(event: MessageEvent): void {

@@ -24,7 +24,7 @@ export function suspectTest(
       `${sets} never send to each other. If they are separate clusters, give each its own trace.`,
     ];
   }
-  const isFirstLeader = [...facts.leaders.keys()].every((term) => term >= (finding.term ?? 0));
+  const isFirstLeader = facts.leaders.keys().every((term) => term >= (finding.term ?? 0));
   const hasRestarted = facts.server(failing.server).restarts.some((at) => at < failing.at);
   if (finding.rule === "IsMajority" && isFirstLeader && !hasRestarted && !facts.header.lateStart)
     return [APPOINTED_LEADER];

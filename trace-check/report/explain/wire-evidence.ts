@@ -1,6 +1,5 @@
 /** Shows the events of a finding, in the form that reports and pictures take. */
 
-import { obtain } from "../../../src/support/collections.ts";
 import { counted } from "../../../src/support/counted.ts";
 import { truncate } from "../../../src/support/text.ts";
 import {
@@ -188,7 +187,8 @@ export function pictureOf(
   observed: readonly WireEvent[] = [],
 ): Picture {
   const sends = new Map<string, WireEvent>();
-  for (const event of all) if (event.kind === "sent") obtain(sends, keyOf(event), () => event);
+  for (const event of all)
+    if (event.kind === "sent") sends.getOrInsertComputed(keyOf(event), () => event);
   const sendOf = (it: WireEvent) => (it.kind === "received" ? sends.get(keyOf(it)) : undefined);
   const isDrawn = ({ kind, at }: WireEvent) =>
     kind === "observed" ? observed.some((it) => it.at === at) : kind !== "other" || at === failing;

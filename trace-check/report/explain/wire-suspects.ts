@@ -3,7 +3,6 @@
  * and a term with two elections. These classes find such a cause. They accuse nobody.
  */
 
-import { obtain } from "../../../src/support/collections.ts";
 import type { MessageEvent, WireEvent } from "../../read/wire/format.ts";
 
 /** The index of the last entry that a request has, or builds on. */
@@ -86,8 +85,8 @@ export class Elections {
     const { type, from, to, voteGranted } = event.message;
     if (type === "RequestVoteRequest" && kind === "sent") this.#getCampaign(server).ask ??= event;
     if (type !== "RequestVoteResponse" || !voteGranted) return;
-    if (kind === "sent") obtain(this.#sentVotes, `${from} ${to}`, () => []).push(event);
-    else obtain(this.#getCampaign(server).votes, from, () => event);
+    if (kind === "sent") this.#sentVotes.getOrInsertComputed(`${from} ${to}`, () => []).push(event);
+    else this.#getCampaign(server).votes.getOrInsertComputed(from, () => event);
   }
 
   /** The campaigns of these servers that have got a vote. Empty unless there are several. */
@@ -103,7 +102,7 @@ export class Elections {
   }
 
   #getCampaign(server: string): Campaign {
-    return obtain(this.#open, server, () => {
+    return this.#open.getOrInsertComputed(server, () => {
       const campaign = { server, votes: new Map() };
       this.#all.push(campaign);
       return campaign;

@@ -1,6 +1,5 @@
 /** The assumptions of a pass in a report. */
 
-import { obtain } from "../../../src/support/collections.ts";
 import { counted } from "../../../src/support/counted.ts";
 import { ASSUMPTIONS, type Assumption, type AssumptionName } from "../../verdict/assumptions.ts";
 import { describeNextStep, locationText, type UncertifiedTrace } from "./certification.ts";
@@ -10,8 +9,7 @@ const LOOKS_THE_SAME = "This bug would look the same";
 
 /** For each name: its first assumption, and the line with its name and its place. */
 function groupByName(all: readonly Assumption[]): readonly (Assumption & { head: string })[] {
-  const byName = new Map<string, Assumption[]>();
-  for (const each of all) obtain(byName, each.name, () => []).push(each);
+  const byName = Map.groupBy(all, (each) => each.name);
   return [...byName.values()].flatMap(([first, ...others]) => {
     if (first === undefined) return [];
     const more = others.length > 0 ? ` and ${counted(others.length, "more trace")}` : "";

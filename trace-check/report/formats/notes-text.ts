@@ -1,6 +1,5 @@
 /** The notes of a short report: one for each kind, and only those that the reader may need. */
 
-import { obtain } from "../../../src/support/collections.ts";
 import { byNumber, counted } from "../../../src/support/counted.ts";
 import { joined, someOf } from "../../../src/support/text.ts";
 import { classifyNote, type Note, noteText, type TypedNote } from "../../read/files/note.ts";
@@ -39,7 +38,8 @@ export function namesUnknownFields({ notes }: CheckResult): boolean {
 export function summarizeNotes(result: CheckResult): readonly string[] {
   const byKind = new Map<string, Note[]>();
   for (const note of result.notes)
-    if (!isOfKind(note, ROUTINE)) obtain(byKind, classifyNote(note), () => []).push(note);
+    if (!isOfKind(note, ROUTINE))
+      byKind.getOrInsertComputed(classifyNote(note), () => []).push(note);
 
   const groups = [...byKind.values()];
   const needed = groups.filter(([first]) => isOfKind(first, NEEDED));

@@ -1,6 +1,5 @@
 /** Joins each row with its explanation and its questions, and groups the rows by cause. */
 
-import { obtain } from "../../../src/support/collections.ts";
 import type { FileLocation, MalformedTrace } from "../../read/files/traces.ts";
 import type { Explanation, RowCause } from "../explain/explain.ts";
 import type { UncertifiedTrace } from "./certification.ts";
@@ -32,8 +31,7 @@ export function detailRows(result: CheckResult): readonly DetailedRow[] {
 /** Several traces of one file can have the same place, so each item is given out once. */
 function indexByPlace<Item extends FileLocation>(items: readonly Item[]) {
   const toKey = ({ file, line }: FileLocation) => `${line} ${file}`;
-  const byPlace = new Map<string, Item[]>();
-  for (const item of items) obtain(byPlace, toKey(item), () => []).push(item);
+  const byPlace = Map.groupBy(items, toKey);
   return (causes: readonly RowCause[]): readonly Item[] =>
     causes.flatMap((cause) => byPlace.get(toKey(cause))?.splice(0, 1) ?? []);
 }
@@ -56,12 +54,14 @@ export function groupRows(result: CheckResult): readonly RowGroup[] {
     const { verdict, accepted, expected } = row;
     const parts = [describeCause(row), expected && `(expected: ${expected})`];
     const cause = parts.filter(Boolean).join(" ");
-    obtain(groups, `${verdict} ${classifyRow(row)} ${expected} ${accepted}`, () => ({
-      verdict,
-      cause,
-      accepted,
-      rows: [],
-    })).rows.push(row);
+    groups
+      .getOrInsertComputed(`${verdict} ${classifyRow(row)} ${expected} ${accepted}`, () => ({
+        verdict,
+        cause,
+        accepted,
+        rows: [],
+      }))
+      .rows.push(row);
   }
   return [...groups.values()].sort(
     (a, b) =>

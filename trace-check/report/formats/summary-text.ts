@@ -1,6 +1,5 @@
 /** The end of the text report. If nothing has failed, it is the whole report. */
 
-import { obtain } from "../../../src/support/collections.ts";
 import { keepWhole } from "../../../src/support/keep-whole.ts";
 import { someOf } from "../../../src/support/text.ts";
 import type { Assumption } from "../../verdict/assumptions.ts";
@@ -138,9 +137,7 @@ function describeLimits(result: CheckResult, isVerbose: boolean): readonly strin
 
 /** One line for each kind of assumed past. Its first words name that kind. */
 function summarizePasts(result: CheckResult): readonly string[] {
-  const byKind = new Map<string, string[]>();
-  for (const line of listAssumedPasts(result))
-    obtain(byKind, line.split(" ", 3).join(" "), () => []).push(line);
+  const byKind = Map.groupBy(listAssumedPasts(result), (line) => line.split(" ", 3).join(" "));
   return [...byKind.values()].map(([first, ...others]) => first + countOthers(others.length));
 }
 
@@ -171,9 +168,7 @@ function describeUncertified(
     .map((each) => styleCommand(each, style));
   if (isVerbose) return uncertifiedLines({ uncertified });
 
-  const byCause = new Map<string, UncertifiedTrace[]>();
-  for (const each of uncertified)
-    obtain(byCause, each.knownFault ?? each.cause, () => []).push(each);
+  const byCause = Map.groupBy(uncertified, (each) => each.knownFault ?? each.cause);
   const describe = (first: UncertifiedTrace, others: readonly unknown[]) => [
     `no certificate: ${keepWhole(locationText(first))}${countOthers(others.length)}: ${first.reason}`,
     describeNextStep(first),

@@ -1,5 +1,3 @@
-/** The whole result, as text for people and as JSON. */
-import { obtain } from "../../../src/support/collections.ts";
 import { createMarker } from "../../../src/support/keep-whole.ts";
 import { IS_SPEC_PROVED, UNPROVED_FIELDS } from "../../../src/tla/engine/unproved.ts";
 import { VERIFY_BY_TLC } from "../../read/files/note.ts";
@@ -88,9 +86,7 @@ export function findFirstRed(result: CheckResult): DetailedRow | undefined {
 }
 
 function splitByOffence(rows: readonly DetailedRow[]): readonly (readonly DetailedRow[])[] {
-  const byOffence = new Map<string, DetailedRow[]>();
-  for (const row of rows)
-    obtain(byOffence, row.divergences.map(classifyFailure).join(), () => []).push(row);
+  const byOffence = Map.groupBy(rows, (row) => row.divergences.map(classifyFailure).join());
   return [...byOffence.values()];
 }
 

@@ -1,6 +1,6 @@
 /** What the first lines of a late trace need of the time before them. */
 
-import { byKey, obtain } from "../../../src/support/collections.ts";
+import { byKey } from "../../../src/support/collections.ts";
 import type { Line } from "../../kernel/read/read-line.ts";
 import type { Message } from "../../kernel/read/read-message.ts";
 import { isLater } from "../../violations/wire/logs.ts";
@@ -155,8 +155,8 @@ export class Demands {
 
   #need(server: number, log: Log, term: number, { isWhole = false } = {}): void {
     const old = this.keepOld(log);
-    if (old.index < log.index) obtain(this.newLogs, server, () => []).push(log);
-    const needs = obtain(this.#needs, server, () => []);
+    if (old.index < log.index) this.newLogs.getOrInsertComputed(server, () => []).push(log);
+    const needs = this.#needs.getOrInsertComputed(server, () => []);
     const isKnown = needs.some((it) => it.term <= term && this.#tree.has(it.log, old));
     if (isWhole || !isKnown) needs.push({ log: old, term, isWhole });
   }

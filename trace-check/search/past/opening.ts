@@ -1,6 +1,5 @@
 /** The first lines of each server, and the messages in them whose other end lies before the trace. */
 
-import { obtain } from "../../../src/support/collections.ts";
 import type { Header } from "../../kernel/read/header.ts";
 import type { Line } from "../../kernel/read/read-line.ts";
 import { claimsNothing, type Message } from "../../kernel/read/read-message.ts";
@@ -143,7 +142,7 @@ export class Opening {
   readonly #sends = new Map<number, { file: number; position: number; surplus: number }>();
 
   get(server: number): ServerOpening {
-    return obtain(this.#servers, server, () => new ServerOpening(server));
+    return this.#servers.getOrInsertComputed(server, () => new ServerOpening(server));
   }
 
   /** The lines of each server must come in their order. */
@@ -152,7 +151,8 @@ export class Opening {
     const { lines } = this.get(line.server);
     if (lines.length < OPENING_LINES) lines.push({ ...line, file, position });
     for (const message of line.sent)
-      obtain(this.#sends, hashCopies(message), () => ({ file, position, surplus: 0 })).surplus++;
+      this.#sends.getOrInsertComputed(hashCopies(message), () => ({ file, position, surplus: 0 }))
+        .surplus++;
   }
 
   close(header: Header): void {

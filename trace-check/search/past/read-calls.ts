@@ -1,6 +1,5 @@
 /** Reads a handler trace as the kernel will, to learn what it needs of its past. */
 
-import { obtain } from "../../../src/support/collections.ts";
 import type { Numbering } from "../../kernel/certificate.ts";
 import type { OmittedRuns } from "../../kernel/missing/omitted.ts";
 import type { DecodedCall } from "../../kernel/read/decode.ts";
@@ -61,7 +60,7 @@ export function* readCallOpening(execution: Execution): Work<CallOpening> {
       const position = placeLine(section, parsed.line);
       opening.add(line, section, position);
       for (const { id } of line.asked)
-        obtain(asked, id, () => (sections.length > 1 ? 0 : position));
+        asked.getOrInsertComputed(id, () => (sections.length > 1 ? 0 : position));
       entries.add(line);
     },
   );

@@ -3,7 +3,7 @@
  * trace does not show the bases of old terms, so they are chosen to fit all that it does show.
  */
 
-import { byKey, obtain } from "../../../src/support/collections.ts";
+import { byKey } from "../../../src/support/collections.ts";
 import type { Runs } from "../../kernel/certificate.ts";
 import type { Entry, Voters } from "../../kernel/read/read-entry.ts";
 import type { Line, State } from "../../kernel/read/read-line.ts";
@@ -47,7 +47,7 @@ export class LogTree {
   trunk = EMPTY;
 
   get(term: number): Term {
-    return obtain(this.terms, term, () => new Term());
+    return this.terms.getOrInsertComputed(term, () => new Term());
   }
 
   add({ server, received, sent, state }: Line): void {
@@ -186,7 +186,7 @@ export class LogTree {
     if (commit !== undefined) nameCommitted({ index: commit[0], term: commit[1] });
     if (kind === "Ask") {
       this.#name(from, named);
-      obtain(own.claims, from, () => named);
+      own.claims.getOrInsertComputed(from, () => named);
     } else if (kind === "Commit") {
       nameCommitted(named);
       if (configuration) this.get(indexTerm).snapshots.set(index, configuration);

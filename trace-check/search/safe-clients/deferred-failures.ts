@@ -41,9 +41,8 @@ export class DeferredFailures<Clue> {
   add(call: Call, id: string, key: string, isClearedBy: (clue: Clue) => boolean): boolean {
     const place = placeOf(call, id);
     if (this.#confirmedFailures.has(place)) return false;
-    const all = this.#byKey.get(key) ?? [];
+    const all = this.#byKey.getOrInsertComputed(key, () => []);
     all.push({ place, id, isClearedBy });
-    this.#byKey.set(key, all);
     return true;
   }
 

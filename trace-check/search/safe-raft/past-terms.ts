@@ -10,8 +10,7 @@ export const MAX_PAST_TERMS = 256;
 
 /** The record of a server's current term. It is created on first use. */
 export function pastOf({ past, term }: Server): PastTerm {
-  const known = past.get(term) ?? {};
-  past.set(term, known);
+  const known = past.getOrInsertComputed(term, () => ({}));
   if (past.size > MAX_PAST_TERMS) past.delete(past.keys().next().value as number);
   return known;
 }

@@ -1,6 +1,5 @@
 /** Builds the constant Start of SafeRaft from the initial states of the servers. */
 
-import { obtain } from "../../../src/support/collections.ts";
 import { withCommas } from "../../../src/support/counted.ts";
 import { EMPTY_SET, record, recordShape, tuple } from "../../../src/tla/engine/runtime.ts";
 import type { Value } from "../../../src/tla/engine/values.ts";
@@ -85,7 +84,7 @@ export class Start {
   assume(start: ProposedStart, describe: (index: number, term: number) => LoggedEntry): void {
     const entries = new Map<string, Value>();
     const findEntry = (term: number, position: number) =>
-      obtain(entries, `${position} ${term}`, () =>
+      entries.getOrInsertComputed(`${position} ${term}`, () =>
         record(ENTRY, [term, this.#commands.add(describe(position + 1, term)), this.configuration]),
       );
     const expand = (runs: Runs) =>

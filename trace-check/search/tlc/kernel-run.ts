@@ -47,8 +47,7 @@ export class KernelRun implements Observer {
   }
 
   read(variable: string, server: number, index: number, value: Value): void {
-    const checked = this.#checked.get(server) ?? new Set();
-    this.#checked.set(server, checked);
+    const checked = this.#checked.getOrInsertComputed(server, () => new Set());
     if (checked.has(`${variable} ${index}`)) return;
     checked.add(`${variable} ${index}`);
     this.#steps.push({ action: "HasValue", server, args: [variable, index, value], uses: 0 });

@@ -122,8 +122,7 @@ export class Agenda {
   }
 
   #inboxOf(term: number): Inbox {
-    const inbox = this.inboxes.get(term) ?? new Inbox();
-    this.inboxes.set(term, inbox);
+    const inbox = this.inboxes.getOrInsertComputed(term, () => new Inbox());
     return inbox;
   }
 

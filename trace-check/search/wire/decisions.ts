@@ -131,8 +131,7 @@ export class DecisionReader {
       if (message.entries.length === 0 && !message.isDone)
         this.#sentNoEntries.add(`${from} ${term}`);
       this.#recent[from] ??= new Map();
-      const recent = this.#recent[from].get(term) ?? [];
-      this.#recent[from].set(term, recent);
+      const recent = this.#recent[from].getOrInsertComputed(term, () => []);
       if (!recent.some(({ index }) => index === received.index)) recent.push(received);
       if (recent.length > RECENT_REQUESTS) recent.shift();
     } else if (kind !== "Ask" && kind !== "PreVote") return;

@@ -1,6 +1,5 @@
 /** What the messages of a trace say about each term. */
 
-import { obtain } from "../../../src/support/collections.ts";
 import { decodeMembers } from "../../kernel/read/decode.ts";
 import { NONE } from "../../kernel/read/json.ts";
 import { isWholeChange, joinSets, type Voters } from "../../kernel/read/read-entry.ts";
@@ -85,7 +84,7 @@ export class Mentions {
   }
 
   #of(term: number): TermMentions {
-    return obtain(this.terms, term, () => new TermMentions());
+    return this.terms.getOrInsertComputed(term, () => new TermMentions());
   }
 
   #name(
@@ -126,7 +125,7 @@ export class Mentions {
       own.sender ||= from;
     } else {
       own.addClaim(from, [index, indexTerm], term);
-      obtain(own.asked, from, () => new Set([from])).add(to);
+      own.asked.getOrInsertComputed(from, () => new Set([from])).add(to);
     }
     let termBefore = indexTerm;
     let at = index;

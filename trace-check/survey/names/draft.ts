@@ -55,13 +55,12 @@ export class FolderSample {
   /** @throws TraceFormatError if a header is invalid */
   *add(logged: readonly Section[]): Work<void> {
     const key = JSON.stringify([isWireHeader(logged[0]?.header.value), readHeaderEntries(logged)]);
-    const family = this.#families.get(key) ?? {
+    const family = this.#families.getOrInsertComputed(key, () => ({
       forms: new Forms(),
       sample: [],
       tried: [],
       all: [],
-    };
-    this.#families.set(key, family);
+    }));
 
     const { forms, sample, tried, all } = family;
     all.push(logged);

@@ -23,7 +23,7 @@ export function* doubtSnapshotReplies(census: Census, trials: Trials): Work<Part
 
   const group = census.groups.find(({ kind }) => kind === "InstallSnapshotResponse");
   const isUnread = (key: string) => path === key || path.startsWith(`${key}.`);
-  const first = group?.sightings.find(({ unknown }) => [...unknown.keys()].some(isUnread));
+  const first = group?.sightings.find(({ unknown }) => unknown.keys().some(isUnread));
   if (group === undefined || first === undefined) return {};
 
   const entry = `${group.prefix}matchIndex=${path}`;

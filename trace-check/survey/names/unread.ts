@@ -99,7 +99,7 @@ function askAboutField(
   )
     return null;
 
-  const first = sightings.find(({ unknown }) => [...listLeaves(unknown).values()].some(fits));
+  const first = sightings.find(({ unknown }) => listLeaves(unknown).values().some(fits));
   if (first === undefined) return null;
 
   const listPaths = (some: readonly Sighting[]) => [

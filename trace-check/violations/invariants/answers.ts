@@ -339,13 +339,12 @@ export class Answers {
       if (violation.property !== "AcknowledgedIsCommitted") throw violation;
       // Take the index back. Otherwise `repeat` would treat it as checked already.
       request.indexes.length = known;
-      const all = this.#awaitingBatch.get(index) ?? [];
+      const all = this.#awaitingBatch.getOrInsertComputed(index, () => []);
       all.push({
         request,
         violation,
         repeat: () => this.#acknowledge(request, command, answer, call),
       });
-      this.#awaitingBatch.set(index, all);
       this.#onPending(violation);
     }
   }

@@ -31,9 +31,8 @@ export class AppliedRejections {
     for (const { id, command: json } of asked) {
       this.#open.delete(`${server} ${id}`);
       if (json === null) continue;
-      const command = this.#commands.get(json) ?? { attempts: 0 };
+      const command = this.#commands.getOrInsertComputed(json, () => ({ attempts: 0 }));
       command.attempts++;
-      this.#commands.set(json, command);
       this.#open.set(`${server} ${id}`, command);
     }
 

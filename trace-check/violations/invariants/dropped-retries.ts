@@ -44,8 +44,10 @@ export class DroppedRetries {
   }
 
   #compare(call: Call, index: number, json: string, isApplied: boolean): void {
-    const first = this.#choices.get(`${index} ${json}`) ?? { ...originOf(call), isApplied };
-    this.#choices.set(`${index} ${json}`, first);
+    const first = this.#choices.getOrInsertComputed(`${index} ${json}`, () => ({
+      ...originOf(call),
+      isApplied,
+    }));
     if (first.isApplied === isApplied || this.violation !== null) return;
 
     const [applies, drops] = isApplied ? [call, first] : [first, call];

@@ -4,7 +4,7 @@
  * other.
  */
 
-import { firstPosition, obtain } from "../../../src/support/collections.ts";
+import { firstPosition } from "../../../src/support/collections.ts";
 import type { LoggedMessage } from "../../read/handlers/call.ts";
 import type { At, MessageEvent } from "../../read/wire/format.ts";
 import { NO_INDEX } from "../../read/wire/format.ts";
@@ -25,7 +25,7 @@ export function noteSentReply(
 ) {
   server.replyTypes.add(message.type);
   if (!isPositive)
-    obtain(server.rejections, rejectionKey(message, message.term), () => []).push(at);
+    server.rejections.getOrInsertComputed(rejectionKey(message, message.term), () => []).push(at);
 }
 
 /** @param requests those that the reply may answer */
@@ -68,7 +68,12 @@ export function noteReceivedPositiveReply(
     const index = endOf(request);
     const best = server.route(true, message.from).ofTerm(false, message.term)?.best ?? request;
     const sentUpTo = endOf(best);
-    obtain(exchange.confirmed, index, () => ({ index, at, request: request.at, sentUpTo }));
+    exchange.confirmed.getOrInsertComputed(index, () => ({
+      index,
+      at,
+      request: request.at,
+      sentUpTo,
+    }));
   }
 }
 

@@ -15,7 +15,6 @@
  * A server's *tenure* is what it did in one term, in any role.
  */
 
-import { obtain } from "../../../src/support/collections.ts";
 import { noActions, type TraceAction } from "../../../src/trace/format.ts";
 import type { Basis } from "../../read/basis.ts";
 import type { LoggedMessage, OtherMessage } from "../../read/handlers/call.ts";
@@ -190,7 +189,10 @@ export class WireChecker {
     const members = new Members(facts, start);
     const holdings = new Map<string, Holdings>();
     const holdingsOf = (name: string) =>
-      obtain(holdings, name, () => new Holdings(facts, members, start, facts.server(name)));
+      holdings.getOrInsertComputed(
+        name,
+        () => new Holdings(facts, members, start, facts.server(name)),
+      );
     // `Commits` adds to the promises of leaders, so the holdings come first.
     for (const name of facts.servers.keys()) holdingsOf(name);
     const ended = {

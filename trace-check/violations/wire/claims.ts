@@ -1,6 +1,6 @@
 /** The rules for the log that a candidate claims. */
 
-import { firstPosition, obtain } from "../../../src/support/collections.ts";
+import { firstPosition } from "../../../src/support/collections.ts";
 import type { At } from "../../read/wire/format.ts";
 import { NO_INDEX } from "../../read/wire/format.ts";
 import { eventsOf, type WireServer } from "./facts.ts";
@@ -51,7 +51,8 @@ export function checkClaims(ended: Ended, server: WireServer, isExact: boolean):
   // If a first candidate claims more than the servers began with, lastLogIndex may be a length.
   const excess = (facts.longestCandidate.get(facts.firstTerm) ?? NO_INDEX) > start ? 1 : 0;
   const snapshots = new Map<number, WireRequest>();
-  for (const it of server.snapshots) if (it.indexTerm > 0) obtain(snapshots, it.index, () => it);
+  for (const it of server.snapshots)
+    if (it.indexTerm > 0) snapshots.getOrInsertComputed(it.index, () => it);
   for (const [term, { ballots }] of server.tenures) {
     const lastOwn = ballots.findLast(({ candidate }) => candidate === server.name);
     for (const { request, candidate, at } of ballots) {

@@ -1,6 +1,5 @@
 /** What is kept of the messages between two servers, to compare their two ends. */
 
-import { obtain } from "../../../src/support/collections.ts";
 import type { LoggedMessage } from "../../read/handlers/call.ts";
 import { type At, NO_INDEX, type OtherEvent, type WireEvent } from "../../read/wire/format.ts";
 import type { WireRequest } from "./requests.ts";
@@ -55,11 +54,9 @@ export class LineOrder {
     const { type, from, to, term, voteGranted } = event.message;
     const isSent = event.kind === "sent";
     if (type === "RequestVoteRequest" || type === "AppendEntriesRequest" || voteGranted) {
-      const firsts = obtain(
-        obtain(this.#firsts, term, () => new Map()),
-        to,
-        (): First[] => [],
-      );
+      const firsts = this.#firsts
+        .getOrInsertComputed(term, () => new Map())
+        .getOrInsertComputed(to, (): First[] => []);
       const first = firsts.find((it: First) => it.type === type && it.from === from);
       if (first === undefined) firsts.push({ type, from, isSent });
       else if (isSent && !first.isSent) this.isInTimeOrder = false;

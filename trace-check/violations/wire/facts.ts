@@ -1,6 +1,5 @@
 /** What the lines of a wire trace have logged. The rules read this when the trace has ended. */
 
-import { obtain } from "../../../src/support/collections.ts";
 import type { AppliedValue } from "../../read/handlers/call.ts";
 import type { AppliedEvent, At, MessageEvent, WireHeader } from "../../read/wire/format.ts";
 import { NO_INDEX } from "../../read/wire/format.ts";
@@ -86,7 +85,7 @@ export class Tenure {
   readonly exchanges = new Map<string, Exchange>();
 
   exchange(peer: string): Exchange {
-    return obtain(this.exchanges, peer, () => new Exchange());
+    return this.exchanges.getOrInsertComputed(peer, () => new Exchange());
   }
 }
 
@@ -169,7 +168,7 @@ export class WireServer {
   }
 
   tenure(term: number): Tenure {
-    return obtain(this.tenures, term, () => new Tenure());
+    return this.tenures.getOrInsertComputed(term, () => new Tenure());
   }
 
   /** Forgets old requests, and replies that say nothing new. A correct trace may then break a rule. */
@@ -192,7 +191,7 @@ export class WireServer {
 
   /** The requests that it has sent to a peer, or else those that it has received from that peer. */
   route(isSent: boolean, peer: string): RequestRoute {
-    return obtain(isSent ? this.sent : this.received, peer, () => new RequestRoute());
+    return (isSent ? this.sent : this.received).getOrInsertComputed(peer, () => new RequestRoute());
   }
 }
 
@@ -256,7 +255,7 @@ export class Facts {
   }
 
   server(name: string): WireServer {
-    return obtain(this.servers, name, () => {
+    return this.servers.getOrInsertComputed(name, () => {
       const server = new WireServer(name);
       if (this.header.lateStart) server.missing.add(0);
       return server;

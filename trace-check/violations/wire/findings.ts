@@ -1,6 +1,5 @@
 /** The rules that a wire trace breaks. */
 
-import { obtain } from "../../../src/support/collections.ts";
 import type { At } from "../../read/wire/format.ts";
 import type { KnownFault } from "../../verdict/known-faults.ts";
 import { ALL_WIRE_RULES, type WireRuleName } from "./rules.ts";
@@ -70,7 +69,7 @@ export class Findings {
     known.count++;
     this.#byRule.set(finding.rule, known);
 
-    const byTerm = obtain(this.#byRuleAndTerm, finding.rule, () => new Map());
+    const byTerm = this.#byRuleAndTerm.getOrInsertComputed(finding.rule, () => new Map());
     const rival = byTerm.get(finding.term);
     if (rival ? compare(finding, rival) < 0 : byTerm.size < MAX_TERMS_PER_RULE)
       byTerm.set(finding.term, finding);

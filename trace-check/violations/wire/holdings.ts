@@ -3,7 +3,7 @@
  * spec/checker/Wire.tla.
  */
 
-import { byKey, firstPosition, obtain } from "../../../src/support/collections.ts";
+import { byKey, firstPosition } from "../../../src/support/collections.ts";
 import type { At } from "../../read/wire/format.ts";
 import type { Claim, Facts, Receipt, WireServer } from "./facts.ts";
 import { isLater, type LogPoint } from "./logs.ts";
@@ -95,9 +95,12 @@ export class Holdings {
     let { index } = request;
     for (const run of runs) {
       if (run.term >= request.term) return;
-      const byIndex = obtain(this.#resent, run.term, () => new Map<number, WireRequest[]>());
+      const byIndex = this.#resent.getOrInsertComputed(
+        run.term,
+        () => new Map<number, WireRequest[]>(),
+      );
       while (index < run.index) {
-        const requests = obtain(byIndex, ++index, () => []);
+        const requests = byIndex.getOrInsertComputed(++index, () => []);
         if (request.term > (requests.at(-1)?.term ?? 0)) requests.push(request);
       }
     }
@@ -114,7 +117,7 @@ export class Holdings {
     if (at === NEVER) return undefined;
     let { index } = request;
     for (const run of runs) {
-      const byIndex = obtain(this.#since, run.term, () => new Map<number, At>());
+      const byIndex = this.#since.getOrInsertComputed(run.term, () => new Map<number, At>());
       while (index < run.index) if (at < (byIndex.get(++index) ?? NEVER)) byIndex.set(index, at);
     }
     return { term: runs.at(-1)?.term ?? 0, index: endOf(request), at };

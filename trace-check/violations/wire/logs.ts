@@ -5,7 +5,7 @@
  * the terms form a tree, and a log is a path in it. No log is kept entry by entry.
  */
 
-import { byKey, firstPosition, obtain } from "../../../src/support/collections.ts";
+import { byKey, firstPosition } from "../../../src/support/collections.ts";
 import type { LoggedEntry } from "../../read/handlers/call.ts";
 import { agrees, hasMore } from "../../read/handlers/entries.ts";
 import type { At } from "../../read/wire/format.ts";
@@ -86,7 +86,7 @@ export class Logs {
       });
       return undefined;
     }
-    const stretch = obtain(this.stretches, term, () => {
+    const stretch = this.stretches.getOrInsertComputed(term, () => {
       return { term, low: index, lowAt: at, base: undefined, entries: new Map(), depth: 0 };
     });
     if (index < stretch.low) {
@@ -94,8 +94,8 @@ export class Logs {
       stretch.lowAt = at;
     }
     // A stretch is shared by all logs. How far it reaches in this leader's log is kept in a tip.
-    const tips = obtain(this.#tips, inTerm, () => new Map<number, Tip>());
-    const tip = obtain(tips, term, () => ({ stretch, index, at }));
+    const tips = this.#tips.getOrInsertComputed(inTerm, () => new Map<number, Tip>());
+    const tip = tips.getOrInsertComputed(term, () => ({ stretch, index, at }));
     if (index > tip.index) {
       tip.index = index;
       tip.at = at;

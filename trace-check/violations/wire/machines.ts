@@ -1,6 +1,6 @@
 /** Compares the state machines and the snapshots of different servers. */
 
-import { firstPosition, obtain } from "../../../src/support/collections.ts";
+import { firstPosition } from "../../../src/support/collections.ts";
 import type { LoggedEntry } from "../../read/handlers/call.ts";
 import { entryJson, isEmptyCommand, maySkip } from "../../read/handlers/entries.ts";
 import type { AppliedEvent } from "../../read/wire/format.ts";
@@ -18,7 +18,7 @@ const LAST = Number.MAX_SAFE_INTEGER;
 /** Checks OneStatePerIndex. */
 export function checkDigest(facts: Facts, { server, at, index, stateDigest }: AppliedEvent): void {
   if (stateDigest === undefined) return;
-  const first = obtain(facts.digests, index, () => ({ server, at, stateDigest }));
+  const first = facts.digests.getOrInsertComputed(index, () => ({ server, at, stateDigest }));
   facts.hasComparedDigests ||= first.at !== at;
   if (first.stateDigest === stateDigest) return;
   const [own, other] = contrastCommands(stateDigest, first.stateDigest);

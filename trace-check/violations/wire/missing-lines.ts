@@ -6,7 +6,7 @@
  * its messages may have had. The lines around it give that bound, and all answers follow from it.
  */
 
-import { firstPosition, obtain } from "../../../src/support/collections.ts";
+import { firstPosition } from "../../../src/support/collections.ts";
 import type { LoggedMessage } from "../../read/handlers/call.ts";
 import { type At, type MessageEvent, NO_INDEX } from "../../read/wire/format.ts";
 import type { LogPoint } from "./logs.ts";
@@ -86,8 +86,7 @@ export class MissingLines {
     const hole = this.#holes.at(-1);
     if (hole === undefined || term > hole.lastTerm) return;
 
-    const rounds = obtain(
-      this.#rounds,
+    const rounds = this.#rounds.getOrInsertComputed(
       kind === "sent" ? `${term} ${to}` : term,
       () => new Rounds(),
     );
@@ -109,10 +108,11 @@ export class MissingLines {
     const hole = this.#holes.at(-1);
     if (hole === undefined || term > hole.lastTerm || type === "InstallSnapshotRequest") return;
     if (this.#hasRestarted) this.showTerm(term);
-    if (type === "RequestVoteRequest") obtain(hole.asked, term, () => new Set()).add(to);
+    if (type === "RequestVoteRequest")
+      hole.asked.getOrInsertComputed(term, () => new Set()).add(to);
     if (entries.length === 0) return;
 
-    const exchange = obtain(hole.exchanges, `${term} ${to}`, () => new Exchange());
+    const exchange = hole.exchanges.getOrInsertComputed(`${term} ${to}`, () => new Exchange());
     if (Number.isFinite(exchange.limit)) return;
     exchange.sent.add(prevLogIndex + entries.length);
     if (!exchange.acknowledged.has(prevLogIndex)) return;

@@ -64,7 +64,7 @@ export function findDisjointQuorums<Server>(
   const alike = new Map<string, Server[]>();
   for (const server of old.filter((each) => coming.includes(each))) {
     const key = `${[...before, ...after].map((set) => set.includes(server))}`;
-    alike.set(key, [...(alike.get(key) ?? []), server]);
+    alike.getOrInsertComputed(key, () => []).push(server);
   }
   // A server counts on both sides until its group is divided.
   const divide = (

@@ -178,8 +178,7 @@ export class Service {
   /** @throws FormatError */
   take(event: ObservedEvent): void {
     const { observation: it, file, server, at } = event;
-    const history = this.#histories.get(file) ?? new History(this.#findings);
-    this.#histories.set(file, history);
+    const history = this.#histories.getOrInsertComputed(file, () => new History(this.#findings));
     if (it.is === "request") history.ask(it.id, it.kind, event);
     else if (it.is === "answer") history.answer(it.id, it.state, at);
     else if (it.is === "rejection") history.reject(it.id, at);

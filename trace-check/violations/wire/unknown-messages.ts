@@ -3,7 +3,7 @@
  * field shows what it means, so only the sender's own lines limit that.
  */
 
-import { firstPosition, obtain } from "../../../src/support/collections.ts";
+import { firstPosition } from "../../../src/support/collections.ts";
 import { NO_INDEX, type OtherEvent } from "../../read/wire/format.ts";
 import { isWholeAt } from "./both-ends.ts";
 import type { Claim, WireServer } from "./facts.ts";
@@ -21,7 +21,9 @@ export function noteUnknown(server: WireServer, event: OtherEvent): void {
       type,
       received.size > 0 ? ANY_INDEX : Math.max(server.announcedCommit, server.acknowledged),
     );
-  else obtain(received, `${from} ${type}`, () => ({ first: event, last: event })).last = event;
+  else
+    received.getOrInsertComputed(`${from} ${type}`, () => ({ first: event, last: event })).last =
+      event;
 }
 
 /** From which line on a server may have learned of which commit. Both numbers rise. */
@@ -49,7 +51,7 @@ export function excuseByUnknown(ended: Ended): void {
     for (const applied of all) {
       if (!applied.isEarly) continue;
       const { server, at } = applied;
-      const rising = obtain(announced, server, () =>
+      const rising = announced.getOrInsertComputed(server, () =>
         announcedByUnknown(ended, facts.server(server)),
       );
       const first = rising[firstPosition(rising, (it) => it.index >= index)];

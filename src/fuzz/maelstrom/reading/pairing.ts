@@ -38,8 +38,7 @@ export class Pairing {
   received(channel: string, body: Body, request: Asked): void {
     const keys = [channel, ...(isId(body.msg_id) ? [`${channel} ${body.msg_id}`] : [])];
     for (const key of keys) {
-      const open = this.#open.get(key) ?? new Open();
-      this.#open.set(key, open);
+      const open = this.#open.getOrInsertComputed(key, () => new Open());
       open.add(request);
     }
   }

@@ -120,11 +120,9 @@ class Translation {
    * A logged message as one of a wire trace; null if it is not checked. A reply is paired with its
    * request when it is sent, and keeps that pairing when it is received.
    */
-  // biome-ignore lint/complexity/noExcessiveCognitiveComplexity: split it before it grows
   #messageOf(type: LearnedType, line: LoggedMessage): object | null {
     const { id, body, event, server, peer } = line;
-    const pairing = this.#pairings.get(server) ?? new Pairing();
-    this.#pairings.set(server, pairing);
+    const pairing = this.#pairings.getOrInsertComputed(server, () => new Pairing());
     // A reply can answer only a request of the same peer and topic. A pre-vote counts as "votes".
     const channel = `${peer} ${/vote/i.test(type.meaning) ? "votes" : "entries"}`;
     const fields = this.#dialect.read(type, body);
@@ -185,8 +183,11 @@ class Translation {
       if (isPositive && type.kind === "AppendEntriesResponse") this.#takeReplyToHeartbeat(type, id);
       return;
     }
-    const paired = this.paired.get(type.name) ?? { byId: 0, byOrder: 0, amongSeveral: 0 };
-    this.paired.set(type.name, paired);
+    const paired = this.paired.getOrInsertComputed(type.name, () => ({
+      byId: 0,
+      byOrder: 0,
+      amongSeveral: 0,
+    }));
     // A rejection claims nothing, so its list would only make the trace longer.
     const isList = requests.length > 1 && isPositive;
     paired[requests.length > 1 ? "amongSeveral" : isById ? "byId" : "byOrder"]++;
@@ -214,9 +215,9 @@ class Translation {
     } else if (type.kind === "RequestVoteResponse" && checked.length > 0) {
       // `possible` also has the open pre-votes, and `checked` does not. They do no harm if
       // pre-votes are answered with another type.
-      const hasOwnReplies = [...this.#dialect.types.values()].some(
-        ({ meaning, isReply }) => meaning === "pre-vote" && isReply,
-      );
+      const hasOwnReplies = this.#dialect.types
+        .values()
+        .some(({ meaning, isReply }) => meaning === "pre-vote" && isReply);
       if (checked.length === possible.length || hasOwnReplies) return;
       this.problems.add(`${type.name} may be a vote or a pre-vote. Give it in_reply_to.`);
     }

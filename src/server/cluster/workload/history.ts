@@ -120,11 +120,13 @@ export class History {
   }
 
   #historyOf(key: string): KeyHistory {
-    let history = this.#keys.get(key);
-    if (history === undefined) {
-      history = { key, operations: [], before: [null], open: 0, isClosed: false };
-      this.#keys.set(key, history);
-    }
+    const history = this.#keys.getOrInsertComputed(key, () => ({
+      key,
+      operations: [],
+      before: [null],
+      open: 0,
+      isClosed: false,
+    }));
     return history;
   }
 

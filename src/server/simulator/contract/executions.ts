@@ -95,7 +95,7 @@ export class Executions {
 
   /** The machine gives its state. */
   noteGiven(text: string): void {
-    this.#given.set(text, (this.#given.get(text) ?? new Set()).add(this.#executed.at(-1) ?? 0));
+    this.#given.getOrInsertComputed(text, () => new Set()).add(this.#executed.at(-1) ?? 0);
   }
 
   /** The machine restores a state. The work before that snapshot is then done. */

@@ -76,13 +76,12 @@ export class Monitor {
   }
 
   #folderOf({ damaged }: MemoryFiles): Folder {
-    const folder = this.#folders.get(damaged) ?? {
+    const folder = this.#folders.getOrInsertComputed(damaged, () => ({
       states: null,
       unsent: new Set(),
       beginsHistory: false,
       isDamaged: () => damaged.length > 0,
-    };
-    this.#folders.set(damaged, folder);
+    }));
     return folder;
   }
 }

@@ -80,7 +80,7 @@ class Victim {
       ({ kind, paths }) => kind === "put back from an older copy" && paths.some(isFlushMark),
     );
     // If no log file is left, the loss shows even with an older mark.
-    const hasLog = [...this.computer.disk.stored.contents().keys()].some(isLogFile);
+    const hasLog = this.computer.disk.stored.contents().keys().some(isLogFile);
     return logDamages.length > 0 && isFlushMarkPutBack && hasLog;
   }
 

@@ -223,10 +223,10 @@ export class SpecSide {
     ...operands: readonly Value[]
   ): Report {
     const key = forgotten ?? "";
-    const spec =
-      this.#explained.get(key) ??
-      new ExplainedSpec(buildExplained, text, this.#constants(key), this.#foreign);
-    this.#explained.set(key, spec);
+    const spec = this.#explained.getOrInsertComputed(
+      key,
+      () => new ExplainedSpec(buildExplained, text, this.#constants(key), this.#foreign),
+    );
     const evaluate = spec.operators[name] as ((...operands: unknown[]) => unknown) | undefined;
     return spec.report(() => evaluate?.(now, after ?? spec.blank(), ...operands));
   }
@@ -258,11 +258,9 @@ export class SpecSide {
 
   #spec(forgotten: string | null): CompiledSpec {
     const name = forgotten ?? "";
-    let spec = this.#specs.get(name);
-    if (spec === undefined) {
-      spec = build(this.#constants(name), this.#foreign);
-      this.#specs.set(name, spec);
-    }
+    const spec = this.#specs.getOrInsertComputed(name, () =>
+      build(this.#constants(name), this.#foreign),
+    );
     return spec;
   }
 

@@ -128,7 +128,7 @@ export function lanesOf(inFlight: readonly Envelope[]): readonly (readonly Envel
   const lanes = new Map<string, Envelope[]>();
   for (const envelope of inFlight) {
     const lane = `${envelope.message.from} ${envelope.message.to}`;
-    lanes.set(lane, [...(lanes.get(lane) ?? []), envelope]);
+    lanes.getOrInsertComputed(lane, () => []).push(envelope);
   }
   return [...lanes.values()];
 }

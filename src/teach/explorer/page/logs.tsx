@@ -144,7 +144,7 @@ export function StateMachines({ session, frame }: Moment) {
     const isOfStore = storeAfter(log) !== null;
     return { server, store: isOfStore ? storeAfter(log.slice(0, lastApplied)) : null };
   });
-  const isShown = [...servers.values()].some(({ log }) => log.length > 0);
+  const isShown = servers.values().some(({ log }) => log.length > 0);
   if (!isShown || stores.some(({ store }) => store === null)) return null;
   return (
     <p class="state-machines">

@@ -46,8 +46,7 @@ export class ModelCompiler {
 
   /** A root module as SANY resolves it. */
   treeOf(module: string): Promise<SpecTree> {
-    const tree = this.#trees.get(module) ?? this.#read(module);
-    this.#trees.set(module, tree);
+    const tree = this.#trees.getOrInsertComputed(module, () => this.#read(module));
     return tree;
   }
 

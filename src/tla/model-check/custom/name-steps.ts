@@ -123,7 +123,7 @@ function showsEffect(before: State, after: State): boolean {
 function listCalledBy(name: string, tree: SpecTree, { overrides }: Configuration): string[] | null {
   const byName = definitionsByName(tree);
   const definition =
-    byName.get(name) ?? [...tree.definitions.values()].find((each) => each.name === name);
+    byName.get(name) ?? tree.definitions.values().find((each) => each.name === name);
   if (definition === undefined) return null;
   const replace = (each: Definition) =>
     byName.get(overrides.find((it) => it.name === each.name)?.target ?? "") ?? each;

@@ -16,7 +16,7 @@ export function findUnassigned(
     const { constants, overrides } = readConfiguration(model, folderOf(model));
     for (const name of listConstants(model.module, folders)) {
       if (constants.has(name) || overrides.some((each) => each.name === name)) continue;
-      unassigned.set(name, (unassigned.get(name) ?? new Set<string>()).add(model.config));
+      unassigned.getOrInsertComputed(name, () => new Set<string>()).add(model.config);
     }
   }
   return unassigned;

@@ -66,7 +66,7 @@ export class Cluster {
 
   /** Whether every server that was started still runs. */
   get allRunning(): boolean {
-    return ![...this.#children.values()].some(hasEnded);
+    return !this.#children.values().some(hasEnded);
   }
 
   startAll(): void {

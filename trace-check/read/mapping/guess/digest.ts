@@ -49,7 +49,7 @@ export function findDifferentDigest(group: Group): DifferentDigest | undefined {
     const words = splitName(path);
     if (!HASH.test(words) && weighDigest(words, all) === "none") continue;
 
-    const byIndex = groupBy(all, ({ index }) => index);
+    const byIndex = Map.groupBy(all, ({ index }) => index);
     const second = all.find(({ index, hash }) => hash !== byIndex.get(index)?.[0]?.hash);
     if (second === undefined) continue;
 
@@ -64,7 +64,7 @@ function collectShown({ place, sightings }: Group): ReadonlyMap<string, readonly
   if (place !== "state" && place !== "applied") return new Map();
   if (sightings.some(({ read }) => !isMissing(read.stateDigest))) return new Map();
 
-  return groupBy(sightings.flatMap(listShown), ({ path }) => path);
+  return Map.groupBy(sightings.flatMap(listShown), ({ path }) => path);
 }
 
 function listShown({ file, line, server, read, unknown }: Sighting): readonly Shown[] {

@@ -189,7 +189,7 @@ function guessPartByKind([first]: Lines): readonly Guess[] {
   const part = findPartNamed(name);
   if (part === undefined || read[part] !== undefined) return [];
 
-  const isFlat = [...unknown.keys()].some((key) => /^(type|term|index)$/i.test(key));
+  const isFlat = unknown.keys().some((key) => /^(type|term|index)$/i.test(key));
   const holder = isFlat ? undefined : [...unknown].find(([, value]) => isObject(value))?.[0];
   const source = part === "restarted" ? "true" : (holder ?? REST);
   return [makeGuess(`${writeType(name)}:line.${part}=${source}`, logged)];

@@ -38,7 +38,7 @@ export function guessTypes(census: Census, earlier: readonly Guess[]): readonly 
   if (typeField !== undefined && mapping.typeRules.message.length === 0) return [typeField];
 
   const variants = findVariants(messages);
-  const byLabel = groupBy(messages, (it) =>
+  const byLabel = Map.groupBy(messages, (it) =>
     [it.name, ...listTags(it, variants)].map(writeType).join("/"),
   );
   const isCertain = ({ plan, name }: Sighting) =>
@@ -92,7 +92,7 @@ function guessOtherTraffic(messages: readonly Sighting[], context: Context): rea
 function guessTypeField(messages: readonly Sighting[]): Guess | undefined {
   const leaves = messages.flatMap(({ logged }) => listValuesIn(logged));
 
-  for (const [path, all] of groupBy(leaves, ([it]) => it)) {
+  for (const [path, all] of Map.groupBy(leaves, ([it]) => it)) {
     const values = all.map(([, value]) => value);
     const hasTopic = values.some((it) => typeof it === "string" && findTopic(it));
     const isTag = hasTopic || (/(type|kind)$/i.test(path) && !isObject(values[0]));
@@ -198,8 +198,8 @@ function separateKinds(
   const haveOneKind = (some: readonly Classified[]) =>
     some.every(({ kind }) => kind === some[0]?.kind);
   for (const writeCondition of conditions) {
-    const groups = groupBy(all, (it) => label + writeCondition(it));
-    if ([...groups.values()].every(haveOneKind)) return groups;
+    const groups = Map.groupBy(all, (it) => label + writeCondition(it));
+    if (groups.values().every(haveOneKind)) return groups;
   }
   return new Map();
 }
@@ -226,7 +226,7 @@ function guessReplyToPreVote(messages: readonly Sighting[]): readonly Guess[] {
   );
   if (reply === undefined) return [];
 
-  const mayHaveFlag = [...reply.unknown.keys()].some((it) => /pre|dry/i.test(it));
+  const mayHaveFlag = reply.unknown.keys().some((it) => /pre|dry/i.test(it));
   return mayHaveFlag
     ? []
     : [makeGuess(`${writeLabel(reply.plan)} after PreVote=PreVote`, reply.logged)];

@@ -154,7 +154,7 @@ function sentParts({ sent, otherSent = [], answered = [] }: Call): readonly stri
   const receivers = new Map<string, Set<string>>();
   for (const message of [...sent, ...otherSent]) {
     const text = "isOther" in message ? otherText(message) : messageText(message);
-    receivers.set(text, (receivers.get(text) ?? new Set<string>()).add(message.to ?? "all"));
+    receivers.getOrInsertComputed(text, () => new Set<string>()).add(message.to ?? "all");
   }
   const parts = [...receivers].map(([text, all]) => `sent ${text} to ${[...all].join(", ")}`);
   const answerText = ({ id, index }: Answered) =>

@@ -3,7 +3,6 @@
  * logged, the gap gets the other. Each gap first gets all that it could have, and is then pruned.
  */
 
-import { obtain } from "../../../../src/support/collections.ts";
 import type { Start } from "../../../kernel/certificate.ts";
 import type { Header } from "../../../kernel/read/header.ts";
 import type { Lines } from "../../../kernel/read/lines.ts";
@@ -176,7 +175,7 @@ class GapFiller {
 
   /** An invented message may be pruned. So nothing waits for it, and it replaces no logged one. */
   #offer(track: Track, message: Message): void {
-    const invented = obtain(this.#invented, track.gap as Gap, () => new Set());
+    const invented = this.#invented.getOrInsertComputed(track.gap as Gap, () => new Set());
     if (invented.has(hashCopies(message))) return;
     invented.add(hashCopies(message));
     this.#write(track, [message], { isInvented: true });

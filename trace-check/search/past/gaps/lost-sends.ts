@@ -1,6 +1,6 @@
 /** A message that is received and never sent lies in a gap of its sender. Its values show in which. */
 
-import { firstPosition, obtain } from "../../../../src/support/collections.ts";
+import { firstPosition } from "../../../../src/support/collections.ts";
 import type { Line } from "../../../kernel/read/read-line.ts";
 import { isReply, type Message } from "../../../kernel/read/read-message.ts";
 import { hashCopies } from "../../wire/copies.ts";
@@ -42,8 +42,10 @@ export class LostSends {
   /** Takes a logged line, after its track has. */
   add({ server, received, sent }: Line, position: number): void {
     const sighting = { position, at: (this.#tracks[server - 1] as Track).positions.length - 1 };
-    for (const message of sent) obtain(this.#sends, hashCopies(message), () => sighting);
-    for (const message of received) obtain(this.#receipts, hashCopies(message), () => sighting);
+    for (const message of sent)
+      this.#sends.getOrInsertComputed(hashCopies(message), () => sighting);
+    for (const message of received)
+      this.#receipts.getOrInsertComputed(hashCopies(message), () => sighting);
   }
 
   /** Whether no message is logged as received before it is logged as sent. */
@@ -118,7 +120,8 @@ function chooseGaps(track: Track, lost: readonly LostSend[]): void {
   };
   const gaps = [...track.gaps.values(), end];
   const sides = new Map<Gap, Landmark[]>();
-  const listSides = (gap: Gap) => obtain(sides, gap, () => listLandmarks(track, gap.at));
+  const listSides = (gap: Gap) =>
+    sides.getOrInsertComputed(gap, () => listLandmarks(track, gap.at));
 
   for (const { message, earliest, latest } of lost) {
     const weigh = (gap: Gap) =>

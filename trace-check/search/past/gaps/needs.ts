@@ -3,7 +3,6 @@
  * explains the line. This is only an estimate: the search and the kernel take the real steps.
  */
 
-import { obtain } from "../../../../src/support/collections.ts";
 import type { Start } from "../../../kernel/certificate.ts";
 import type { Header } from "../../../kernel/read/header.ts";
 import type { Line } from "../../../kernel/read/read-line.ts";
@@ -102,7 +101,7 @@ export class Needs {
   }
 
   #in(term = 0): Tenure {
-    return obtain(this.#tenures, term, () => new Tenure());
+    return this.#tenures.getOrInsertComputed(term, () => new Tenure());
   }
 
   /** Receives the offered message with the highest gain. @returns false if none has any */

@@ -8,7 +8,6 @@
  * acknowledges entry 9. The gap keeps that one.
  */
 
-import { obtain } from "../../../../src/support/collections.ts";
 import type { LineShape } from "../../../kernel/missing/gaps.ts";
 import type { Line } from "../../../kernel/read/read-line.ts";
 import type { Message } from "../../../kernel/read/read-message.ts";
@@ -47,7 +46,7 @@ export class Pruner {
     this.#shape = shape;
     for (const line of lines) {
       if (typeof line === "number") continue;
-      obtain(this.#byGap, line.gap, () => []).push(line);
+      this.#byGap.getOrInsertComputed(line.gap, () => []).push(line);
       this.#receipts.set(line, new Set());
       if (line.isInvented) for (const message of line.sent) this.#senders.set(message, line);
     }
@@ -75,7 +74,10 @@ export class Pruner {
   #keepNeeded(setting: Setting, preface: readonly Line[], read: (position: number) => Line): void {
     const servers = new Map<number, Needs>();
     const find = ({ server }: Line) =>
-      obtain(servers, server, () => new Needs(server, setting, (offers) => this.#keepOne(offers)));
+      servers.getOrInsertComputed(
+        server,
+        () => new Needs(server, setting, (offers) => this.#keepOne(offers)),
+      );
     const lastGaps = new Map<number, Gap>();
     this.#needed = new Set();
     this.suspects = new Set();

@@ -32,8 +32,7 @@ export class RejectionLoops {
     const copiesByKey = new Map<string, Packet[]>();
     for (const packet of sent.filter(isRejection)) {
       const key = this.#identify(packet);
-      const copies = copiesByKey.get(key) ?? [];
-      copiesByKey.set(key, copies);
+      const copies = copiesByKey.getOrInsertComputed(key, () => []);
       copies.push(packet);
     }
 

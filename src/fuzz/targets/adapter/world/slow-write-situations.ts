@@ -38,12 +38,11 @@ export class SlowWriteObserver {
       return NONE;
     }
     const isFirst = !this.#writes.has(host);
-    const write = this.#writes.get(host) ?? {
+    const write = this.#writes.getOrInsertComputed(host, () => ({
       term: before.term,
       entryTerms: new Set(),
       snapshots: new Set(),
-    };
-    this.#writes.set(host, write);
+    }));
 
     // A message counts when it arrives, even if the server puts it aside until the write has ended.
     const { entryTerms, snapshots } = write;

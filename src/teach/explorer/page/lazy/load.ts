@@ -11,8 +11,7 @@ const loading = new Map<PartName, Promise<string>>();
 
 /** The text of a part. After a failure, the next call tries again. */
 export function loadPart(name: PartName): Promise<string> {
-  const text = loading.get(name) ?? packedPart(name).then(unpack).then(textOf);
-  loading.set(name, text);
+  const text = loading.getOrInsertComputed(name, () => packedPart(name).then(unpack).then(textOf));
   text.catch(() => loading.delete(name));
   return text;
 }

@@ -101,8 +101,7 @@ export class ClusterLoader {
     const code = generate({ spec: await this.#read(modules), configuration });
     const modelValues = new ModelValues();
     const constants = constantsOf(configuration.constants, modelValues);
-    const spec = this.#specs.get(code) ?? loadSpec(code, constants);
-    this.#specs.set(code, spec);
+    const spec = this.#specs.getOrInsertComputed(code, () => loadSpec(code, constants));
     const loaded = { ...cluster, spec, modelValues };
     this.resume(loaded);
     return loaded;
