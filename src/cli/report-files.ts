@@ -101,4 +101,8 @@ export class ReportFiles {
   close(): void {
     for (const descriptor of this.#descriptors.splice(0)) closeSync(descriptor);
   }
+
+  [Symbol.dispose](): void {
+    this.close();
+  }
 }

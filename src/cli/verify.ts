@@ -187,7 +187,7 @@ function linesOf(
     ...(verdict.isRenewed ? [`  note: ${RENEWED}`] : []),
     ...(verdict.question ? [`  note: lockstep check has a question: ${verdict.question}`] : []),
     ...describeAssumptions(verdict.assumptions?.map(explainAssumption)).map((it) => `  ${it}`),
-    ...(assumed ? describeAssumed(assumed) : []).map((it) => `  assumed: ${it}`),
+    ...(assumed ? describeAssumed(assumed) : []).map(({ text }) => `  assumed: ${text}`),
     ...readAs.map(({ place, logged, name }) => `  read as ${name}: the ${place} ${logged}`),
     ...(isVerbose ? unread : []).map(
       (each) => `  unread: ${withCommas(each.count)} in ${each.kind}`,

@@ -54,7 +54,7 @@ export class NodeServer implements RunningServer {
   readonly #parts: Parts;
   readonly #heap = new HeapWatch();
   readonly #expiry: ExpiryWatch | null;
-  #resolveStopped: (error: Error | null) => void = () => {};
+  readonly #stopping = Promise.withResolvers<Error | null>();
   #ending: Promise<void> | null = null;
   /** Null while the server runs. */
   #stop: Stop | null = null;
@@ -63,9 +63,7 @@ export class NodeServer implements RunningServer {
     this.#parts = parts;
     const { tls, log } = parts;
     this.#expiry = tls === null ? null : new ExpiryWatch(() => tls.expiresAt, log);
-    this.stopped = new Promise((resolve) => {
-      this.#resolveStopped = resolve;
-    });
+    this.stopped = this.#stopping.promise;
   }
 
   /**
@@ -290,7 +288,7 @@ export class NodeServer implements RunningServer {
     this.#expiry?.close();
     const failure = this.#stop?.error ?? null;
     if (failure === null) log("info", "stopped");
-    this.#resolveStopped(failure);
+    this.#stopping.resolve(failure);
     // Not awaited: an async listener may itself wait for `stop()`.
     void ignoreErrors(async () => onEvent({ type: "stopped", error: failure }));
   }

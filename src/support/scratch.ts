@@ -7,15 +7,15 @@ import { guardFolder } from "./processes/guard.ts";
 import { reasonOf } from "./system-error.ts";
 
 /** A temporary folder for one run. */
-export interface ScratchFolder {
+export interface ScratchFolder extends AsyncDisposable {
   readonly folder: string;
   remove(): Promise<void>;
 }
 
 /**
- * Creates a temporary folder. It is removed by `remove`, or at the latest when the process exits,
- * so an interrupted run leaves nothing behind. The exit handler is registered for as long as the
- * folder exists.
+ * Creates a temporary folder. It is removed by `remove` or `await using`, or at the latest when the
+ * process exits, so an interrupted run leaves nothing behind. The exit handler is registered for as
+ * long as the folder exists.
  *
  * @param prefix what the folder's name begins with
  * @throws EnvironmentError if it cannot be created
@@ -28,14 +28,12 @@ export function makeScratchFolder(prefix: string): ScratchFolder {
     release();
   };
   process.once("exit", removeAtExit);
-  return {
-    folder,
-    remove: async () => {
-      await rm(folder, { recursive: true, force: true, maxRetries: 3 });
-      release();
-      process.removeListener("exit", removeAtExit);
-    },
+  const remove = async (): Promise<void> => {
+    await rm(folder, { recursive: true, force: true, maxRetries: 3 });
+    release();
+    process.removeListener("exit", removeAtExit);
   };
+  return { folder, remove, [Symbol.asyncDispose]: remove };
 }
 
 /** Does some work in a scratch folder, and then removes the folder. */
@@ -43,12 +41,8 @@ export async function withScratchFolder<Result>(
   prefix: string,
   work: (folder: string) => Promise<Result>,
 ): Promise<Result> {
-  const { folder, remove } = makeScratchFolder(prefix);
-  try {
-    return await work(folder);
-  } finally {
-    await remove();
-  }
+  await using scratch = makeScratchFolder(prefix);
+  return await work(scratch.folder);
 }
 
 /**

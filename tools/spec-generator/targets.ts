@@ -171,27 +171,24 @@ export interface GeneratedFile {
  */
 export async function compileSpecs(options: CompileOptions): Promise<readonly GeneratedFile[]> {
   // Work in a copy, because the first generated file is itself a module of the spec.
-  const { folder, remove } = makeScratchFolder("lockstep-compile-");
-  try {
-    const folders = specFolders(options.specFolder);
-    for (const extension of [".tla", ".cfg", ".schema.json"]) {
-      // Of two files with one name, take the one that the proofs and the digests read.
-      for (const name of specModules(extension, folders).map((file) => basename(file)))
-        await copyFile(specFile(name, folders), join(folder, name));
-    }
-    const files = await compileIn(folder, options);
-    const edits = findSpecEdits(options.specFolder);
-    return [
-      ...files,
-      {
-        module: "spec/data/certifying.json",
-        file: "src/tla/engine/generated/edits.ts",
-        text: editsText(edits),
-      },
-    ];
-  } finally {
-    await remove();
+  await using scratch = makeScratchFolder("lockstep-compile-");
+  const { folder } = scratch;
+  const folders = specFolders(options.specFolder);
+  for (const extension of [".tla", ".cfg", ".schema.json"]) {
+    // Of two files with one name, take the one that the proofs and the digests read.
+    for (const name of specModules(extension, folders).map((file) => basename(file)))
+      await copyFile(specFile(name, folders), join(folder, name));
   }
+  const files = await compileIn(folder, options);
+  const edits = findSpecEdits(options.specFolder);
+  return [
+    ...files,
+    {
+      module: "spec/data/certifying.json",
+      file: "src/tla/engine/generated/edits.ts",
+      text: editsText(edits),
+    },
+  ];
 }
 
 /** The files of the spec that the generated files depend on. */

@@ -84,9 +84,10 @@ function compilePattern(pattern: string, paths: readonly string[]) {
   const source = pattern
     .replaceAll("\\", "/")
     .replace(/^\.\//, "")
-    .replace(/[.+^${}()|[\]]/g, "\\$&")
-    .replaceAll("?", ".")
-    .replace(/\*+/g, ".*");
+    .replace(/\*+|\?|[^*?]+/g, (part) => {
+      if (part === "?") return ".";
+      return part.startsWith("*") ? ".*" : RegExp.escape(part);
+    });
   // A pattern may leave out the first folders, so it fits wherever the traces are.
   const names = new RegExp(`(^|/)${source}$`, "s");
 

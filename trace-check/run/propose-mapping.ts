@@ -9,7 +9,6 @@ import { CanonicalLines } from "../read/mapping/canonical.ts";
 import { parseMappingFile } from "../read/mapping/entries.ts";
 import { makeGuess } from "../read/mapping/guess/guess.ts";
 import { type Blank, makeBlank, writeLeft } from "../read/mapping/leftovers.ts";
-import { groupBy } from "../read/mapping/values.ts";
 import { type Draft, NEEDS_FIRST_INDEX, writeBlank, writeDraft } from "../read/mapping/write.ts";
 import type { MappingProposal } from "../report/formats/result.ts";
 import type { TraceRow } from "../report/formats/rows.ts";
@@ -133,7 +132,7 @@ function askAboutEntries(rows: readonly TraceRow[]): readonly Blank[] {
     .flatMap(({ setting, file, line }) =>
       setting?.startsWith("entry.") ? makeGuess(setting, `${file}:${line}`) : [],
     );
-  return [...groupBy(helping, writeLeft).values()].map((some) =>
+  return [...Map.groupBy(helping, writeLeft).values()].map((some) =>
     makeBlank(some, "a trace gets further with this setting, but a bug would look the same"),
   );
 }

@@ -174,7 +174,7 @@ export class Batches {
 
   #findUnshown(): OpenBatches | null {
     const first = this.#firstOpen;
-    if (!first || ![...this.#shown.parts].some((json) => this.#applied.has(json))) return null;
+    if (!first || this.#shown.parts.isDisjointFrom(this.#applied)) return null;
     const question = new Question(first, {
       cause: "unloggedBatch",
       field: "applied",

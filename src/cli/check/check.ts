@@ -120,14 +120,10 @@ export async function checkAndReport(
   io: CommandIo,
   checkAll = checkPaths,
 ): Promise<ExitCode> {
-  const files = new ReportFiles("check", io);
-  try {
-    const exitCode = await writeReports(options, files, io, checkAll);
-    // A file that could not be written fails a pass, but does not hide another verdict.
-    return exitCode === EXIT.holds ? (files.error?.exitCode ?? exitCode) : exitCode;
-  } finally {
-    files.close();
-  }
+  using files = new ReportFiles("check", io);
+  const exitCode = await writeReports(options, files, io, checkAll);
+  // A file that could not be written fails a pass, but does not hide another verdict.
+  return exitCode === EXIT.holds ? (files.error?.exitCode ?? exitCode) : exitCode;
 }
 
 /**

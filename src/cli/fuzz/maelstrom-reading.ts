@@ -42,7 +42,7 @@ export function readingLines(
   const compared = new Set(entries.flatMap((each) => each.compared));
   const notComparedInSomeRun = new Set(entries.flatMap((each) => each.notCompared));
   // A field of an entry is listed as not compared only if no run has compared it.
-  const ignored = [...notComparedInSomeRun].filter((path) => !compared.has(path));
+  const ignored = [...notComparedInSomeRun.difference(compared)];
   if (entries.length > 0) {
     const entry = `entry.term=${entries[0]?.term ?? "?"} entry.command=${[...compared].join(",") || "(nothing)"}`;
     lines.push(

@@ -128,9 +128,9 @@ export class Nodes {
       if (incarnation.state === "starting")
         fail("protocol", `did not answer init within ${initSeconds} s. ${remedy}`);
     });
-    return new Promise((resolve) => {
-      incarnation.onReady = resolve;
-    });
+    const { promise, resolve } = Promise.withResolvers<void>();
+    incarnation.onReady = resolve;
+    return promise;
   }
 
   /**

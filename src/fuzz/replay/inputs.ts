@@ -75,13 +75,9 @@ async function detectInput(
 
 async function readBeginning(file: string): Promise<string> {
   try {
-    const handle = await open(file);
-    try {
-      const { buffer, bytesRead } = await handle.read(Buffer.alloc(BEGINNING_BYTES), 0);
-      return buffer.toString("utf8", 0, bytesRead);
-    } finally {
-      await handle.close();
-    }
+    await using handle = await open(file);
+    const { buffer, bytesRead } = await handle.read(Buffer.alloc(BEGINNING_BYTES), 0);
+    return buffer.toString("utf8", 0, bytesRead);
   } catch {
     // The error is reported later, when the file is read.
     return "";

@@ -74,9 +74,7 @@ function nearest(given: readonly Term[], goals: readonly Term[]): Term[] {
   const needsLinks = isLink(wanted);
   return given.filter((f) => {
     const { subjects, isLight } = contentsOf(f);
-    return (
-      isLight || (needsLinks && isLink(subjects)) || [...subjects].some((each) => wanted.has(each))
-    );
+    return isLight || (needsLinks && isLink(subjects)) || !subjects.isDisjointFrom(wanted);
   });
 }
 

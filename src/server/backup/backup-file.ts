@@ -210,18 +210,9 @@ async function* verifiedState(path: string, start: number, digest: string): Asyn
 
 /** The first line without its newline. Empty if the first `MAX_HEAD_BYTES` have no newline. */
 async function firstLine(path: string): Promise<Buffer> {
-  const file = await open(path);
-  try {
-    const { buffer, bytesRead } = await file.read(
-      Buffer.alloc(MAX_HEAD_BYTES),
-      0,
-      MAX_HEAD_BYTES,
-      0,
-    );
-    return buffer.subarray(0, Math.max(0, buffer.subarray(0, bytesRead).indexOf("\n")));
-  } finally {
-    await file.close();
-  }
+  await using file = await open(path);
+  const { buffer, bytesRead } = await file.read(Buffer.alloc(MAX_HEAD_BYTES), 0, MAX_HEAD_BYTES, 0);
+  return buffer.subarray(0, Math.max(0, buffer.subarray(0, bytesRead).indexOf("\n")));
 }
 
 function parseHead(line: Buffer): Readonly<Record<string, unknown>> {

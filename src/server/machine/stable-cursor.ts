@@ -7,19 +7,13 @@ import { type MaybePromise, mapResult } from "../thenable.ts";
 
 /** The progress of one reading of a cursor that its user has declared stable. */
 export class StableCursor {
+  readonly #opening = Promise.withResolvers<void>();
   /** Resolves at the first piece. A generator may open its cursor as late as that. */
-  readonly opened: Promise<void>;
-  #noteOpened: () => void = () => {};
+  readonly opened: Promise<void> = this.#opening.promise;
   /** When it gave its last piece; null before the first. */
   #pieceAt: number | null = null;
   /** Once this is set, the reading fails at the next piece. */
   isCancelled = false;
-
-  constructor() {
-    this.opened = new Promise((resolve) => {
-      this.#noteOpened = resolve;
-    });
-  }
 
   get isOpen(): boolean {
     return this.#pieceAt !== null;
@@ -37,7 +31,7 @@ export class StableCursor {
   /** Throws if the reading was cancelled. That closes the cursor, as any end of `for await` does. */
   notePiece(): void {
     if (this.isCancelled) throw new Error("the server no longer needs this snapshot");
-    if (!this.isOpen) this.#noteOpened();
+    if (!this.isOpen) this.#opening.resolve();
     this.#pieceAt = performance.now();
   }
 }

@@ -49,9 +49,8 @@ export class ReadAhead implements LongMessage {
     for await (const piece of pieces) {
       await pace.spend(piece.length);
       if (this.#isClosed) return;
-      const taken = new Promise<void>((resolve) => {
-        this.#continue = resolve;
-      });
+      const { promise: taken, resolve } = Promise.withResolvers<void>();
+      this.#continue = resolve;
       this.#piece = piece;
       onReady();
       await taken;

@@ -42,7 +42,7 @@ export class InnerActions {
 
   /** The field `inner` of the compiled spec. */
   get field(): string {
-    const labels = [...this.#labels].filter((label) => !this.#relations.has(label));
+    const labels = [...this.#labels.difference(this.#relations)];
     return JSON.stringify({ labels, helpers: [...this.#helpers] });
   }
 

@@ -32,19 +32,16 @@ async function run(
   options: SanyOptions,
   args: readonly string[],
 ): Promise<{ readonly stdout: string; readonly stderr: string }> {
-  const { folder, remove } = makeScratchFolder("lockstep-sany-");
-  try {
-    const { java = "java", jar } = options;
-    const classPath = jar.split(delimiter).map((each) => resolve(each));
-    const output = runChild(
-      basename(java) === java ? java : resolve(java),
-      [`-Djava.io.tmpdir=${resolve(folder)}`, "-cp", classPath.join(delimiter), ...args],
-      { cwd: folder, maxBuffer: 512 * 1024 * 1024 },
-    );
-    return await waitFor("SANY", output);
-  } finally {
-    await remove();
-  }
+  await using scratch = makeScratchFolder("lockstep-sany-");
+  const { folder } = scratch;
+  const { java = "java", jar } = options;
+  const classPath = jar.split(delimiter).map((each) => resolve(each));
+  const output = runChild(
+    basename(java) === java ? java : resolve(java),
+    [`-Djava.io.tmpdir=${resolve(folder)}`, "-cp", classPath.join(delimiter), ...args],
+    { cwd: folder, maxBuffer: 512 * 1024 * 1024 },
+  );
+  return await waitFor("SANY", output);
 }
 
 /** Lines of SANY's output that do not describe an error. */

@@ -215,8 +215,8 @@ function changesOf(path: string, before: PrintedValue, after: PrintedValue): rea
   const now = after.items.map(showValue);
   if (before.kind === "set") {
     const [had, has] = [new Set(old), new Set(now)];
-    const added = [...has].filter((item) => !had.has(item));
-    const removed = [...had].filter((item) => !has.has(item));
+    const added = [...has.difference(had)];
+    const removed = [...had.difference(has)];
     // The same set may be printed in another order.
     return added.length + removed.length === 0 ? [] : [{ ...change, added, removed }];
   }

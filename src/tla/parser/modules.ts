@@ -76,7 +76,7 @@ export function resolveSpec(
     parameters,
     rootDeclarations,
     rootDefinitions: root.idsOf("definition"),
-    assumptions: [...root.assumptions].filter((each) => !modules.tables.axioms.has(each)),
+    assumptions: [...root.assumptions.difference(modules.tables.axioms)],
   };
 }
 

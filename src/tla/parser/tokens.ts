@@ -37,7 +37,7 @@ const PUNCTUATION = String.raw`, : :: . _ == ( ) -|- [ ]_ ] {| |} { } << >>_ >> 
 const SYMBOLS = [...PUNCTUATION, ...PREFIX.keys(), ...INFIX.keys(), ...POSTFIX.keys()]
   .filter((symbol) => !KEYWORDS.has(symbol))
   .sort((a, b) => b.length - a.length)
-  .map((symbol) => symbol.replace(/[^\w]/g, "\\$&"));
+  .map((symbol) => RegExp.escape(symbol));
 
 /** The first pattern that matches is also the longest. */
 const PATTERNS: readonly (readonly [Token["kind"], RegExp])[] = [

@@ -43,31 +43,27 @@ export async function download(wanted: Download): Promise<Buffer> {
 async function fetchOnce(wanted: Download): Promise<Buffer> {
   const { url, authorization, onProgress, stallMilliseconds = 30_000 } = wanted;
   const stall = new AbortController();
-  const timer = setTimeout(() => {
+  using timer = setTimeout(() => {
     stall.abort(new Error(`nothing came for ${stallMilliseconds / 1000} seconds`));
   }, stallMilliseconds);
-  try {
-    const headers = authorization === undefined ? {} : { authorization };
-    const response = await fetch(url, { headers, signal: stall.signal });
-    if (!response.ok) {
-      const answer = `the server answered ${response.status} ${response.statusText}`.trim();
-      // 408 is Request Timeout, and 429 is Too Many Requests.
-      const isTemporary = response.status >= 500 || [408, 429].includes(response.status);
-      throw isTemporary ? new Error(answer) : downloadError(wanted, answer);
-    }
-    const total = Number(response.headers.get("content-length"));
-    const chunks: Uint8Array[] = [];
-    let received = 0;
-    for await (const chunk of response.body ?? []) {
-      timer.refresh();
-      chunks.push(chunk);
-      received += chunk.length;
-      onProgress?.(received, total);
-    }
-    return Buffer.concat(chunks);
-  } finally {
-    clearTimeout(timer);
+  const headers = authorization === undefined ? {} : { authorization };
+  const response = await fetch(url, { headers, signal: stall.signal });
+  if (!response.ok) {
+    const answer = `the server answered ${response.status} ${response.statusText}`.trim();
+    // 408 is Request Timeout, and 429 is Too Many Requests.
+    const isTemporary = response.status >= 500 || [408, 429].includes(response.status);
+    throw isTemporary ? new Error(answer) : downloadError(wanted, answer);
   }
+  const total = Number(response.headers.get("content-length"));
+  const chunks: Uint8Array[] = [];
+  let received = 0;
+  for await (const chunk of response.body ?? []) {
+    timer.refresh();
+    chunks.push(chunk);
+    received += chunk.length;
+    onProgress?.(received, total);
+  }
+  return Buffer.concat(chunks);
 }
 
 function downloadError({ url }: Download, reason: string): EnvironmentError {

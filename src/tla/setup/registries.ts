@@ -125,7 +125,7 @@ export async function fetchBy(
 ): Promise<Buffer> {
   const program = findProgram(name, env);
   if (program === undefined) throw new EnvironmentError(`${name} is not on the PATH.`);
-  const scratch = makeScratchFolder("lockstep-download-");
+  await using scratch = makeScratchFolder("lockstep-download-");
   try {
     const file = join(scratch.folder, fileName);
     const { command, args, shell } = invocationOf(program, argumentsFor(file));
@@ -134,8 +134,6 @@ export async function fetchBy(
     return await readFile(file);
   } catch (error) {
     throw new EnvironmentError(`${program} failed: ${withoutLogins(lastLine(error))}`);
-  } finally {
-    await scratch.remove();
   }
 }
 

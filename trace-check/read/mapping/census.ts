@@ -11,7 +11,7 @@ import { isWireHeader } from "../wire/format.ts";
 import { type OpenMapping, openMapping } from "./canonical.ts";
 import type { Sample } from "./sample.ts";
 import { type SpellingOptions, writePrefix, writeType } from "./spellings.ts";
-import { groupBy, type Leaves } from "./values.ts";
+import type { Leaves } from "./values.ts";
 
 /** One object of a line, before and after the mapping. */
 export interface Sighting extends FileLocation {

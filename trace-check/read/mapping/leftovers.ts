@@ -15,7 +15,7 @@ import { findTopic } from "./guess/kind.ts";
 import { listLogEnds } from "./guess/log-end.ts";
 import type { Proposal } from "./guess/propose.ts";
 import { writeType } from "./spellings.ts";
-import { groupBy, isNumber, listFieldsIn, listValuesIn } from "./values.ts";
+import { isNumber, listFieldsIn, listValuesIn } from "./values.ts";
 import { NEGATIVE, POSITIVE, saysNo, saysYes, splitName } from "./words.ts";
 
 /** An entry whose right side only the user can give. */
@@ -146,7 +146,7 @@ interface Choice {
 
 /** An envelope gives all messages one type and the same keys. Then a tag must tell them apart. */
 function groupUnknownTypes(census: Census): readonly (readonly [Choice, readonly Sighting[]])[] {
-  return [...groupBy(listSightings(census, "message"), ({ name }) => name)].flatMap(
+  return [...Map.groupBy(listSightings(census, "message"), ({ name }) => name)].flatMap(
     ([name, all]) => {
       const type = writeType(name);
       const known = all.filter((it) => !hasUnknownType(it, census));
@@ -168,7 +168,7 @@ function groupUnknownTypes(census: Census): readonly (readonly [Choice, readonly
         return { text: [type, ...variant.map(writeType)].join("/"), isApart: false };
       };
       const unknown = all.filter((it) => hasUnknownType(it, census));
-      return [...groupBy(unknown, (it) => choose(it).text).values()].map(
+      return [...Map.groupBy(unknown, (it) => choose(it).text).values()].map(
         (some) => [choose(some[0] as Sighting), some] as const,
       );
     },

@@ -44,4 +44,3 @@ export const isMissing = (value: unknown) => value === undefined || value === nu
 
 /** The length of a list, or a value as a number. */
 export const measure = (value: unknown) => (Array.isArray(value) ? value.length : Number(value));
-

@@ -56,6 +56,12 @@ export interface CertificateCounts {
   readonly hiddenEntries: number;
   /** The start of each late trace, and the lines that are lost. Left out if there are none. */
   readonly assumed?: readonly string[];
+  /**
+   * The kind of each of `assumed`.
+   *
+   * @internal
+   */
+  readonly assumedKinds?: readonly string[];
   /** What each trace needs to pass, although a bug would write the same lines. Left out if none does. */
   readonly assumptions?: readonly Assumption[];
 }
@@ -68,6 +74,7 @@ export class CertificateTally {
   #hiddenEntries = 0;
   readonly #uncertified: UncertifiedTrace[] = [];
   readonly #assumed: string[] = [];
+  readonly #assumedKinds: string[] = [];
   readonly #assumptions: Assumption[] = [];
   readonly #unread = new Map<string, number>();
   readonly #readAs = new Map<string, ReadAs>();
@@ -78,6 +85,7 @@ export class CertificateTally {
     this.#values += part.values ?? 0;
     this.#hiddenEntries += part.hiddenEntries ?? 0;
     for (const each of part.assumed ?? []) this.#assumed.push(each);
+    for (const kind of part.assumedKinds ?? []) this.#assumedKinds.push(kind);
     for (const each of part.assumptions ?? []) this.#assumptions.push(each);
     for (const each of part.uncertified ?? []) this.#uncertified.push(each);
     for (const { kind, count } of part.unread ?? [])
@@ -96,7 +104,7 @@ export class CertificateTally {
       readAs: [...this.#readAs.values()],
       ...(this.#unseen && { unseen: this.#unseen }),
       hiddenEntries: this.#hiddenEntries,
-      ...(this.#assumed.length > 0 && { assumed: this.#assumed }),
+      ...(this.#assumed.length > 0 && { assumed: this.#assumed, assumedKinds: this.#assumedKinds }),
       ...(this.#assumptions.length > 0 && { assumptions: this.#assumptions }),
     };
   }

@@ -135,9 +135,9 @@ function describeLimits(result: CheckResult, isVerbose: boolean): readonly strin
   ];
 }
 
-/** One line for each kind of assumed past. Its first words name that kind. */
+/** One line for each kind of assumed past. */
 function summarizePasts(result: CheckResult): readonly string[] {
-  const byKind = Map.groupBy(listAssumedPasts(result), (line) => line.split(" ", 3).join(" "));
+  const byKind = Map.groupBy(listAssumedPasts(result), (_, at) => result.assumedKinds?.[at]);
   return [...byKind.values()].map(([first, ...others]) => first + countOthers(others.length));
 }
 

@@ -148,6 +148,7 @@ export function jsonReport(result: CheckResult): string {
     ...result,
     // `JSON.stringify` leaves out a field that is undefined. Here that removes a field of `result`.
     rules: result.rules ?? undefined,
+    assumedKinds: undefined,
     notes: warning === null ? notesOf(result) : [...notesOf(result), warning],
     coverageGaps: result.traces === 0 ? [] : coverageGaps(result),
     littleSeen: littleSeen(result)[0],

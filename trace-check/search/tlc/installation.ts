@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { existsSync } from "node:fs";
-import { mkdtemp, readFile, rename, rm } from "node:fs/promises";
+import { mkdtempDisposable, readFile, rename } from "node:fs/promises";
 import { join } from "node:path";
 import { cacheFolder, type Environment, packageFolder } from "../../../src/support/environment.ts";
 import { makeCacheFolder } from "../../../src/support/folders.ts";
@@ -45,18 +45,14 @@ export async function compileTraceData(installation: TlcInstallation): Promise<s
   const isThere = () => existsSync(join(folder, "TraceData.class"));
   if (isThere()) return folder;
   makeCacheFolder(cacheFolder);
-  const unfinished = await mkdtemp(join(cacheFolder, "compiling-"));
-  try {
-    const args = ["-nowarn", "-cp", jar, "-d", unfinished, source];
-    // In `npm start`, it shares a slow machine with a model and two proofs.
-    const compiled = runChild(javac, args, { timeout: 600_000, env: makeJavaEnvironment() });
-    await waitFor("javac", compiled).catch(({ stderr, message }) => {
-      throw new EngineError(`${source} does not compile: ${(stderr || message).slice(0, 300)}`);
-    });
-    // The rename fails if another process has finished first. Its folder is as good.
-    await rename(unfinished, folder).catch((error) => isThere() || Promise.reject(error));
-    return folder;
-  } finally {
-    await rm(unfinished, { recursive: true, force: true });
-  }
+  await using unfinished = await mkdtempDisposable(join(cacheFolder, "compiling-"));
+  const args = ["-nowarn", "-cp", jar, "-d", unfinished.path, source];
+  // In `npm start`, it shares a slow machine with a model and two proofs.
+  const compiled = runChild(javac, args, { timeout: 600_000, env: makeJavaEnvironment() });
+  await waitFor("javac", compiled).catch(({ stderr, message }) => {
+    throw new EngineError(`${source} does not compile: ${(stderr || message).slice(0, 300)}`);
+  });
+  // The rename fails if another process has finished first. Its folder is as good.
+  await rename(unfinished.path, folder).catch((error) => isThere() || Promise.reject(error));
+  return folder;
 }

@@ -9,7 +9,6 @@ import { type Guess, makeGuess } from "../../read/mapping/guess/guess.ts";
 import { offerHints } from "../../read/mapping/guess/log-end.ts";
 import { type Blank, listLeftovers, makeBlank, writeLeft } from "../../read/mapping/leftovers.ts";
 import { Forms, type Sample, takeSample } from "../../read/mapping/sample.ts";
-import { groupBy } from "../../read/mapping/values.ts";
 import type { Draft } from "../../read/mapping/write.ts";
 import { isWireHeader } from "../../read/wire/format.ts";
 import { EFFORT } from "../effort.ts";
@@ -169,7 +168,7 @@ function isKindByKeys({ field, right, selector }: Rule): boolean {
 }
 
 function askAbout(guesses: readonly Guess[], reason: string): readonly Blank[] {
-  return [...groupBy(guesses, writeLeft).values()].map((some) => makeBlank(some, reason));
+  return [...Map.groupBy(guesses, writeLeft).values()].map((some) => makeBlank(some, reason));
 }
 
 function listSpellings({ mapping: { known, speller } }: Census): readonly string[] {

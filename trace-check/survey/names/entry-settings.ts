@@ -4,7 +4,7 @@ import { canonical } from "../../kernel/read/json.ts";
 import { parseRule } from "../../kernel/read/notation.ts";
 import { type Census, listSightings, type Sighting } from "../../read/mapping/census.ts";
 import { guessContent, isLocalNote } from "../../read/mapping/guess/content.ts";
-import { groupBy, isMissing, listFieldsIn } from "../../read/mapping/values.ts";
+import { isMissing, listFieldsIn } from "../../read/mapping/values.ts";
 
 /** A field with more values than these is no type of an entry. */
 const MAX_TYPES = 8;
@@ -14,7 +14,7 @@ export function listLocalFields(census: Census): readonly string[] {
   const entries = listSightings(census, "entry");
   const findCopy = (it: Sighting) => canonical([it.read.term, findPayload(it, census)]);
   const withPayload = entries.filter((it) => !isMissing(findPayload(it, census)));
-  const copies = [...groupBy(withPayload, findCopy).values()];
+  const copies = [...Map.groupBy(withPayload, findCopy).values()];
 
   return [...groupSideFields(entries, census)].flatMap(([field, values]) => {
     const isFlag = [...values].every((it) => typeof it === "boolean");

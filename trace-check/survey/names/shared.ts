@@ -76,7 +76,7 @@ export class SharedGuesses {
     const { plain, run } = yield* tryKnownNames(logged, stated, undefined, probe, EFFORT.stop);
     const { unknown, libraries } = plain.mapping.speller;
     const isInvalid = plain.findings.some(({ kind }) => kind === "invalid");
-    const needsGuess = isInvalid || [...unknown].some((it) => !leftovers.has(it));
+    const needsGuess = isInvalid || !unknown.isSubsetOf(leftovers);
     if (!needsGuess || libraries.used.size > 0) return null;
     if (passes(plain) && !hidesMessages(plain, guesses)) return null;
 
@@ -87,7 +87,7 @@ export class SharedGuesses {
     const location = { file: first.file, line: logged.length === 1 ? plain.line : WHOLE_FILE };
     const question = askAboutGuesses(location, describeGuesses(guesses, clause), file);
 
-    const hasNewName = [...trial.mapping.speller.unknown].some((it) => !leftovers.has(it));
+    const hasNewName = !trial.mapping.speller.unknown.isSubsetOf(leftovers);
     const isClean = passes(plain) ? passes(trial) : onlyFillsGaps({ guesses, trial }, plain);
     if (isClean && !hasNewName) return { trial, ...combine([{ unconfirmed: question }]) };
 

@@ -2,15 +2,7 @@
 import { findValueType } from "../../../kernel/read/canonical.ts";
 import { type Fields, isObject } from "../../../kernel/read/json.ts";
 import type { Sighting } from "../census.ts";
-import {
-  groupBy,
-  isMissing,
-  isNumber,
-  type Leaves,
-  listFieldsIn,
-  listLeaves,
-  measure,
-} from "../values.ts";
+import { isMissing, isNumber, type Leaves, listFieldsIn, listLeaves, measure } from "../values.ts";
 import { splitName } from "../words.ts";
 
 /** Parts of a path that only wrap the fields. */
@@ -78,7 +70,7 @@ export function listCandidates(
     }
   }
 
-  return [...groupBy(found, ({ path }) => path)]
+  return [...Map.groupBy(found, ({ path }) => path)]
     .filter(([path]) => !others.has(path))
     .map(([path, all]) => ({
       path,

@@ -2,7 +2,7 @@
 import { nameOf } from "../../../kernel/read/json.ts";
 import type { FileLocation } from "../../files/traces.ts";
 import type { Group, Sighting } from "../census.ts";
-import { groupBy, isMissing, listLeaves } from "../values.ts";
+import { isMissing, listLeaves } from "../values.ts";
 import { STATE_DIGEST, splitName } from "../words.ts";
 import { type Evidence, type Guess, makeGuess } from "./guess.ts";
 
@@ -85,7 +85,7 @@ function listShown({ file, line, server, read, unknown }: Sighting): readonly Sh
 }
 
 function weighDigest(words: string, all: readonly Shown[]): Evidence {
-  const byIndex = [...groupBy(all, ({ index }) => index).values()];
+  const byIndex = [...Map.groupBy(all, ({ index }) => index).values()];
   const shared = byIndex.filter(areOfSeveralServers);
   const agreed = shared.flatMap((some) => findAgreedHash(some) ?? []);
 
@@ -107,7 +107,9 @@ function areOfSeveralServers(some: readonly Shown[]): boolean {
 }
 
 function findAgreedHash(some: readonly Shown[]): string | undefined {
-  return [...groupBy(some, ({ hash }) => hash)].find(([, same]) => areOfSeveralServers(same))?.[0];
+  return [...Map.groupBy(some, ({ hash }) => hash)].find(([, same]) =>
+    areOfSeveralServers(same),
+  )?.[0];
 }
 
 function changesOnOneServer([first, ...others]: readonly Shown[]): boolean {

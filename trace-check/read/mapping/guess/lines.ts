@@ -4,7 +4,6 @@ import { REST } from "../../../kernel/read/notation.ts";
 import { normalizeName } from "../../lenient/spelling.ts";
 import { type Census, listSightings, type Sighting } from "../census.ts";
 import { writeType } from "../spellings.ts";
-import { groupBy } from "../values.ts";
 import { STATE_DIGEST, splitName } from "../words.ts";
 import { findName, guessByOwnName, openEnvelopes } from "./envelope.ts";
 import { type Guess, makeGuess } from "./guess.ts";
@@ -64,7 +63,7 @@ export function guessLines(census: Census): readonly Guess[] {
     ...guessKindOfLine(field, lines, census),
     ...guessPeer(field, lines),
   ]);
-  const byKind = [...groupBy(lines, ({ name }) => name).values()];
+  const byKind = [...Map.groupBy(lines, ({ name }) => name).values()];
   return [...guesses, ...byKind.flatMap(guessPartByKind)];
 }
 
@@ -77,7 +76,7 @@ function isPartOfLine(name: string, value: unknown): boolean {
 function listUnknownFields(lines: Lines, { servers }: Census): readonly Field[] {
   const all = lines.flatMap(({ unknown }) => [...unknown]);
 
-  return [...groupBy(all, ([path]) => path)].map(([path, own]) => {
+  return [...Map.groupBy(all, ([path]) => path)].map(([path, own]) => {
     const logged = own.map(([, value]) => value);
     const values = logged.flatMap((value) => value ?? []);
     const namesServers = values.length > 0 && values.every((it) => servers.includes(nameOf(it)));
@@ -136,7 +135,7 @@ function guessRestartMarks(field: Field, lines: Lines, { mapping }: Census): rea
 
   const isMark = (word: string) =>
     /^\w+$/.test(word) && word.length <= MAX_WORD_LENGTH && word !== "false";
-  const marks = [...groupBy(field.values, nameOf)].filter(([word]) => isMark(word));
+  const marks = [...Map.groupBy(field.values, nameOf)].filter(([word]) => isMark(word));
   if (marks.length > MAX_MARKS) return [];
 
   return marks.flatMap(([word, all]) => {

@@ -1,7 +1,7 @@
 /** Writes the right side of an entry, such as `next-1` or `status=ok`, by the values at a path. */
 import { findValueType } from "../../../kernel/read/canonical.ts";
 import { isObject, nameOf } from "../../../kernel/read/json.ts";
-import { groupBy, isNumber } from "../values.ts";
+import { isNumber } from "../values.ts";
 import { NEGATIVE, POSITIVE, saysNo, saysYes } from "../words.ts";
 import type { Candidate } from "./candidates.ts";
 import { isAnswer } from "./guess.ts";
@@ -87,7 +87,7 @@ function writeUsualCode({ field, path, words, values }: Match): string | undefin
   if (field !== "success" || !isCode || values.length < ENOUGH_REPLIES) return undefined;
 
   const [code] =
-    [...groupBy(values, String)].find(([, all]) => all.length > values.length / 2) ?? [];
+    [...Map.groupBy(values, String)].find(([, all]) => all.length > values.length / 2) ?? [];
   if (code === undefined) return undefined;
   if (code !== "0") return `${path}=${code}`;
   return words.endsWith("success") ? undefined : `!${path}`;

@@ -4,7 +4,7 @@ import { isObject, nameOf } from "../../../kernel/read/json.ts";
 import { normalizeName } from "../../lenient/spelling.ts";
 import { type Census, listSightings, type Sighting } from "../census.ts";
 import { writeType } from "../spellings.ts";
-import { groupBy, isMissing, listValuesIn } from "../values.ts";
+import { isMissing, listValuesIn } from "../values.ts";
 import { STATE_DIGEST, splitName } from "../words.ts";
 import { type Guess, makeGuess } from "./guess.ts";
 
@@ -61,7 +61,7 @@ export function guessRoles(census: Census): readonly Guess[] {
     if (read.preVote !== true) kinds.set(logged, plan.kind);
 
   const lines = listSightings(census, "line").filter(({ read }) => words.has(read.state));
-  return [...groupBy(lines, ({ read }) => `${words.get(read.state)}`)].map(([word, all]) => {
+  return [...Map.groupBy(lines, ({ read }) => `${words.get(read.state)}`)].map(([word, all]) => {
     const sent = all.flatMap(({ read }) => read.sent ?? []).map((it) => kinds.get(it));
     return makeGuess(`${writeType(word)}=${findSenderOf(sent)}`, all[0]?.read.state, "values");
   });

@@ -5,7 +5,7 @@ import { NO_TYPE, parsePath, writeKeys } from "../../../kernel/read/notation.ts"
 import { typeNamed } from "../../lenient/messages.ts";
 import { type Census, hasKind, isReadByKeys, listSightings, type Sighting } from "../census.ts";
 import { writeLabel, writeType } from "../spellings.ts";
-import { groupBy, isNumber, listFieldsIn, listValuesIn } from "../values.ts";
+import { isNumber, listFieldsIn, listValuesIn } from "../values.ts";
 import { splitName } from "../words.ts";
 import { type Evidence, type Guess, hasEvidence, makeGuess, makesReply } from "./guess.ts";
 import { findTopic, guessKind } from "./kind.ts";
@@ -83,7 +83,7 @@ function guessOtherTraffic(messages: readonly Sighting[], context: Context): rea
       named.has(it.plan.kind) &&
       !isAnswered(it),
   );
-  return [...groupBy(doubtful, ({ name }) => name)].map(([name, [first]]) =>
+  return [...Map.groupBy(doubtful, ({ name }) => name)].map(([name, [first]]) =>
     makeGuess(`${writeType(name)}=ignore`, first?.logged, "none"),
   );
 }
@@ -108,7 +108,7 @@ function findVariants(messages: readonly Sighting[]): ReadonlySet<string> {
     .flatMap(({ logged }) => listFieldsIn(logged))
     .filter((it): it is readonly [string, Fields] => isObject(it[1]));
 
-  const paths = [...groupBy(holders, ([path]) => path)].flatMap(([path, all]) => {
+  const paths = [...Map.groupBy(holders, ([path]) => path)].flatMap(([path, all]) => {
     const inner = all.map(([, value]) => listFieldsIn(value));
     if (!inner.every(([first, second]) => isObject(first?.[1]) && second === undefined)) return [];
     const keys = new Set(inner.map(([first]) => `${path}.${first?.[0]}`));

@@ -61,7 +61,7 @@ export class Pruner {
       const before = new Set(this.#sent);
       this.#keepNeeded(setting, preface, read);
       this.#sent = this.#needed;
-      if (before.size === this.#sent.size && [...before].every((it) => this.#sent.has(it))) break;
+      if (before.size === this.#sent.size && before.isSubsetOf(this.#sent)) break;
     }
 
     for (const [gap, lines] of this.#byGap) if (gap.skipped === 0) this.#fillUp(lines);
