@@ -1,4 +1,4 @@
-/** The step that makes `dist`: the modules, the bundle of `check`, the types and the single file. */
+/** The step that makes `dist`: the modules, two scripts, the types and the single file. */
 import { globSync, mkdtempDisposableSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join, posix, relative, sep } from "node:path";
 import { transform } from "esbuild";
@@ -34,21 +34,22 @@ async function buildModules(): Promise<Outputs> {
   return Object.fromEntries(await Promise.all(minified));
 }
 
-/** Node needs longer to load many modules than it needs for a short trace. */
-async function buildCheck(): Promise<Outputs> {
+/** One script starts sooner than many chunks, and V8 calls its functions faster. */
+async function buildScript(command: "check" | "model"): Promise<Outputs> {
   const outputs: Outputs = {};
   const specs = separateSpecs((name, body) => {
     outputs[`dist/specs/${name}.cjs`] = `"use strict";exports.load = (runtime) => {${body}};\n`;
     return `require("./specs/${name}.cjs").load(runtime)`;
   });
-  const { code } = await bundleScript("only-check", {
+  const { code } = await bundleScript(`only-${command}`, {
     packages: "external",
-    external: ["*.cjs"],
-    define: { IS_BUNDLE_OF_CHECK: "true" },
+    // main.ts does not give `model --accept` to the script.
+    external: ["*.cjs", "./src/cli/model/accept.ts"],
+    define: { IS_BUNDLE_OF_CHECK: command === "check" ? "true" : "undefined" },
     plugins: [specs],
   });
-  // src/cli/main.ts has V8 compile this whole script at once. That must not hold for what it loads.
-  outputs["dist/check.cjs"] = `"use strict";
+  // src/cli/main.ts has V8 compile the whole script of `check` at once. That must not hold for what it loads.
+  outputs[`dist/${command}.cjs`] = `"use strict";
 require("node:v8").setFlagsFromString("--lazy");
 const BUNDLE_URL = require("node:url").pathToFileURL(__filename).href;
 ${LOAD_ON_DEMAND}
@@ -83,9 +84,9 @@ function buildTypes(): Outputs {
 
 const sources = listSources();
 const data = { ...packParser(), [PAGE_PATH]: read(PAGE_PATH) };
-const bundles = Promise.all([buildModules(), buildCheck(), buildSingleFile(data)]);
-const [modules, check, singleFile] = await bundles;
-const outputs = { ...data, ...buildTypes(), ...modules, ...check, "dist/lockstep.mjs": singleFile };
+const bundles = [buildModules(), buildScript("check"), buildScript("model")];
+const [singleFile, ...built] = await Promise.all([buildSingleFile(data), ...bundles]);
+const outputs = Object.assign(buildTypes(), data, ...built, { "dist/lockstep.mjs": singleFile });
 
 // Without a stamp, no command takes a half-written build for a current one.
 rmSync(join(ROOT, locateStamp("package")), { force: true });
