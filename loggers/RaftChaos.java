@@ -90,6 +90,11 @@ public final class RaftChaos {
     return set("together", count);
   }
 
+  /** Says that the test simulates the time, for example by counting ticks. No machine is then too busy for it. */
+  public RaftChaos virtual() {
+    return set("virtual", "own");
+  }
+
   /** The further steps that the test can take: "compact", "read", "inspect", "members", "transfer" and "unplug". */
   public RaftChaos offers(String... some) {
     return set("offers", List.of(some));

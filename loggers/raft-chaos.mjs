@@ -1,6 +1,6 @@
 // A chaos test: it runs your Raft under faults, and checks its messages, its answers and its progress.
 //
-//   await chaosTest({ ordered: false }, async (run) => {
+//   await chaosTest({ ordered: false, virtual: true }, async (run) => {
 //     for (const { kind, server, command } of run.steps()) {
 //       if (kind === "start") await cluster.start(server); // from its old storage
 //       if (kind === "stop") await cluster.stop(server);
@@ -14,10 +14,15 @@
 // loggers/chaos-protocol.md.
 //
 // Copy this file beside the logger; it needs nothing else but Node.js.
+import { AsyncResource, asyncWrapProviders, createHook } from "node:async_hooks";
+import crypto from "node:crypto";
 import { once } from "node:events";
-import { existsSync, writeSync } from "node:fs";
+import { existsSync, readSync, writeFileSync, writeSync } from "node:fs";
+import { syncBuiltinESMExports } from "node:module";
 import { dirname, join as joinPath } from "node:path";
-import { inspect } from "node:util";
+import timers from "node:timers";
+import promisedTimers from "node:timers/promises";
+import { getCallSites, inspect, promisify } from "node:util";
 import { runInThisContext } from "node:vm";
 import { MessageChannel, receiveMessageOnPort, Worker } from "node:worker_threads";
 import { WireTrace } from "./raft-trace.mjs";
@@ -26,14 +31,16 @@ import { WireTrace } from "./raft-trace.mjs";
 /** @typedef {Name | { server: Name, restarts: number }} Who */
 /** @typedef {"compact" | "read" | "inspect" | "transfer" | "unplug"} Offered */
 /** @typedef {"start" | "stop" | "propose" | "wait" | "add" | "remove" | Offered} Kind */
-/** @typedef {{ ordered: boolean, runs?: number, together?: number, offers?: readonly (Offered | "members")[], names?: readonly Name[], header?: object, check?: readonly string[] }} Options */
+/** @typedef {{ ordered: boolean, virtual?: boolean | "own", runs?: number, together?: number, offers?: readonly (Offered | "members")[], names?: readonly Name[], header?: object, check?: readonly string[] }} Options */
+/** @typedef {(...given: any[]) => any} AnyCall */
 /** @typedef {{ mayFail?: boolean, wait?: () => unknown }} WriteOptions */
 
 /** The three numbers of a server in the plan's state. */
 const [ASKS, REACHABLE, WRITE] = [0, 1, 2];
 const LONGEST_CALL = 120;
+const NEWLINE = 10;
 /** A test may replace the timers later. */
-const REAL_IMMEDIATE = setImmediate;
+const [REAL_IMMEDIATE, REAL_TIMEOUT] = [setImmediate, setTimeout];
 // Jest gives a test only a copy of `process`.
 const /** @type {NodeJS.Process} */ REAL_PROCESS = runInThisContext("process");
 
@@ -53,8 +60,10 @@ export class WriteFailed extends Error {
  * Awaits `play(run)` for each seed. It rejects at the first red run.
  *
  * - `ordered`: whether each link keeps its order and repeats nothing, as one TCP connection does.
+ * - `virtual`: true gives each run a simulated clock and seeded chance, so a seed repeats exactly.
+ *   "own" says that the test simulates the time itself.
  * - `runs`: the seeds are 1 to this number. LOCKSTEP_SEEDS=7 or LOCKSTEP_FOR=10m replaces them.
- * - `together`: how many runs play at the same time.
+ * - `together`: how many runs play at the same time. With `virtual: true`, only one does.
  * - `offers`: the further steps that the test can take, such as `["read", "inspect"]`.
  * - `names`: of five servers. A run uses the first three, four or five, as texts.
  * - `header`: more fields for the header of each trace, such as `{ firstIndex: 0 }`.
@@ -75,6 +84,7 @@ export async function chaosTest(
     REAL_PROCESS.exitCode ||= 1;
   };
   REAL_PROCESS.on("exit", failAtExit);
+  const clock = options.virtual === true ? new VirtualClock() : undefined;
   try {
     plan.tell([firstLine]);
     for (let fields = plan.ask(["runs"]); fields.length > 0; fields = plan.ask(["runs"])) {
@@ -83,9 +93,10 @@ export async function chaosTest(
         const servers = names.slice(0, Number(fields[at + 1]));
         runs.push(new ChaosRun(plan, Number(fields[at]), servers, options.ordered));
       }
-      await Promise.race([Promise.all(runs.map((run) => run._play(play))), plan.exit]);
+      await Promise.race([Promise.all(runs.map((run) => run._play(play, clock))), plan.exit]);
     }
   } finally {
+    clock?.end();
     REAL_PROCESS.off("exit", failAtExit);
     restore();
     plan.close();
@@ -115,6 +126,8 @@ export class ChaosRun {
   seed;
   servers;
   trace = new ChaosTrace(this);
+  /** Only for this file. */
+  _steps = 0;
   #plan;
   #isOrdered;
   #isOver = false;
@@ -147,6 +160,7 @@ export class ChaosRun {
       const [word = "end", place, command = "", member] = this._ask("next", [], 4);
       if (word === "end") return;
       this.#counts.receipts = [];
+      this._steps++;
       if (word === "start") this.#start(Number(place));
       yield { kind: toKind(word), server: nameAt(place), command, member: nameAt(member) };
     }
@@ -157,12 +171,12 @@ export class ChaosRun {
     /** @type {string} */ command,
     /** @type {readonly string[] | undefined} */ state = undefined,
   ) {
-    this.#tell("answered", JSON.stringify({ id: command, state }));
+    this._tell("answered", JSON.stringify({ id: command, state }));
   }
 
   /** Reports that the command of a step "propose" will never run. */
   refused(/** @type {string} */ command) {
-    this.#tell("answered", JSON.stringify({ id: command, refused: true }));
+    this._tell("answered", JSON.stringify({ id: command, refused: true }));
   }
 
   /**
@@ -230,9 +244,12 @@ export class ChaosRun {
   }
 
   /** Only for this file. */
-  async _play(/** @type {(run: ChaosRun) => unknown} */ play) {
+  async _play(
+    /** @type {(run: ChaosRun) => unknown} */ play,
+    /** @type {VirtualClock | undefined} */ clock,
+  ) {
     try {
-      await play(this);
+      await (clock ? clock.play(this, play) : play(this));
     } catch (error) {
       this.report(error);
     }
@@ -249,7 +266,7 @@ export class ChaosRun {
     if (isSent) this.#counts.writes[place] = 0;
     const mustAsk =
       this.#plan.isJoined || (isSent && this.#readServer(server, ASKS) > Number(isReply));
-    return mustAsk ? this._ask("send", [line])[0] === "1" : this.#tell("log", line);
+    return mustAsk ? this._ask("send", [line])[0] === "1" : this._tell("log", line);
   }
 
   /** Only for this file. */
@@ -259,7 +276,8 @@ export class ChaosRun {
     return reply.slice(0, results);
   }
 
-  #tell(/** @type {string} */ word, /** @type {string} */ field) {
+  /** Only for this file. */
+  _tell(/** @type {string} */ word, /** @type {string} */ field) {
     if (!this.#isOver) this.#plan.tell([word, this.seed, field]);
     return !this.#isOver;
   }
@@ -327,7 +345,7 @@ export class ChaosRun {
   }
 
   #use(/** @type {string} */ part) {
-    if (!this.#used.has(part)) this.#tell("used", part);
+    if (!this.#used.has(part)) this._tell("used", part);
     this.#used.add(part);
   }
 }
@@ -396,12 +414,366 @@ class ChaosTrace {
   }
 }
 
+/** What `Date.now()` gives at the start of each run in virtual time. */
+const FIRST_DATE = Date.UTC(2030, 0);
+/** A step is blocked when it has outlasted both so many timers and so many virtual milliseconds. */
+const [BLOCKED_TIMERS, BLOCKED_MILLISECONDS] = [10_000, 60_000];
+/** In milliseconds: the longest that an immediate takes. A loop of them must let the time pass. */
+const LONGEST_IMMEDIATE = 0.1;
+
+/** Kinds of Node's async resources. The clock waits for the first, and cannot wait for the others. */
+const FILE_REQUEST = /^(FSREQ|FILEHANDLECLOSEREQ)/;
+const /** @type {Record<string, string>} */ REAL_WORK = {
+    TCPWRAP: "a socket",
+    TCPSERVERWRAP: "a socket",
+    PIPESERVERWRAP: "a socket",
+    PIPECONNECTWRAP: "a socket",
+    UDPWRAP: "a socket",
+    PROCESSWRAP: "another process",
+    WORKER: "a worker thread",
+  };
+/** These have a form that returns at once, which is fine. Only a callback shows the other form. */
+const POOL_WORK = /^ZLIB$|REQUEST$/;
+const OF_JAVASCRIPT = ["Immediate", "VirtualTimer", "TickObject", "Microtask"];
+
+/** A timer of the virtual clock, with the methods of Node's own. */
+class VirtualTimer {
+  due = 0;
+  id;
+  delay;
+  repeats;
+  #clock;
+  #action;
+  // It keeps the stores of AsyncLocalStorage, as a real timer does.
+  #context = new AsyncResource("VirtualTimer", { requireManualDestroy: true });
+
+  constructor(
+    /** @type {VirtualClock} */ clock,
+    /** @type {{ id: number, delay: number, repeats: boolean, fire: () => void }} */ fields,
+  ) {
+    this.id = fields.id;
+    this.delay = fields.delay;
+    this.repeats = fields.repeats;
+    this.#clock = clock;
+    this.#action = fields.fire;
+  }
+
+  fire() {
+    this.#context.runInAsyncScope(this.#action);
+  }
+
+  refresh() {
+    return this.#clock.schedule(this);
+  }
+
+  close() {
+    this.#clock.clear(this);
+  }
+
+  ref() {
+    return this;
+  }
+
+  unref() {
+    return this;
+  }
+
+  hasRef() {
+    return true;
+  }
+
+  [Symbol.toPrimitive]() {
+    return this.id;
+  }
+
+  [Symbol.dispose]() {
+    this.close();
+  }
+}
+
+/**
+ * The timers, the clocks and the chance of this process, for one run after the other. Whenever nothing
+ * else can run, the time jumps to the next timer. Node's own mock timers cannot jump so.
+ */
+class VirtualClock {
+  /** @type {ChaosRun | undefined} */
+  #run;
+  #now = 0;
+  #bits = 0;
+  #lastId = 0;
+  // The next one is the last.
+  /** @type {VirtualTimer[]} */
+  #timers = [];
+  // The real requests that the clock waits for, by their ids.
+  /** @type {Map<number, string>} */
+  #requests = new Map();
+  #poolWork = new Map();
+  #isOwnWait = false;
+  #isRejected = false;
+  #undo = new DisposableStack();
+
+  constructor() {
+    const hook = createHook({
+      init: (id, type, _, resource) => this.#watch(id, type, resource),
+      before: (id) => this.#poolWork.has(id) && this.#reject(this.#poolWork.get(id), ""),
+      after: (id) => this.#requests.delete(id),
+      destroy: (id) => this.#requests.delete(id),
+      trackPromises: false,
+    }).enable();
+    this.#undo.defer(() => hook.disable());
+    this.#undo.defer(syncBuiltinESMExports);
+    this.#replaceTimers();
+    this.#replaceClocks();
+    this.#replaceChance();
+    syncBuiltinESMExports();
+  }
+
+  /** Gives the process its real clock back. */
+  end() {
+    this.#run = undefined;
+    this.#undo.dispose();
+  }
+
+  async play(/** @type {ChaosRun} */ run, /** @type {(run: ChaosRun) => unknown} */ play) {
+    [this.#run, this.#now, this.#bits, this.#lastId, this.#timers] = [run, 0, run.seed, 0, []];
+    this.#poolWork.clear();
+    let isOver = false;
+    const playing = (async () => play(run))().finally(() => (isOver = true));
+    playing.catch(() => {});
+    let step = { number: 0, began: 0, timers: 0 };
+    while (await this.#settle(() => isOver)) {
+      if (step.number !== run._steps) step = { number: run._steps, began: this.#now, timers: 0 };
+      if (++step.timers > BLOCKED_TIMERS && this.#now - step.began > BLOCKED_MILLISECONDS)
+        return void run._tell("blocked", "");
+      this.#fireNext();
+    }
+    if (isOver) await playing;
+  }
+
+  /** Puts a timer behind all that are due no later. */
+  schedule(/** @type {VirtualTimer} */ timer) {
+    this.clear(timer);
+    timer.due = this.#now + timer.delay;
+    const earlier = this.#timers.findIndex(({ due }) => due <= timer.due);
+    this.#timers.splice(earlier < 0 ? this.#timers.length : earlier, 0, timer);
+    return timer;
+  }
+
+  clear(/** @type {unknown} */ timer) {
+    const id = timer instanceof VirtualTimer ? timer.id : Number(timer);
+    const at = this.#timers.findIndex((it) => it.id === id);
+    if (at >= 0) this.#timers.splice(at, 1);
+  }
+
+  /** Waits until only a timer can go on. It gives false if the run has ended. */
+  async #settle(/** @type {() => boolean} */ isOver) {
+    await new Promise((done) => REAL_IMMEDIATE(done));
+    for (let turns = 0; !isOver() && this.#run !== undefined; turns++) {
+      if (this.#requests.size === 0 && this.#timers.length > 0) return true;
+      // After a rejection the test only stops its servers, and may never manage that.
+      if (this.#isRejected && turns > 2000) return false;
+      if (turns === 30_000 && this.#requests.size > 0)
+        this.#reject(`${[...this.#requests.values()][0]}, which has not ended`, "");
+      if (turns > 30_000 && this.#isRejected) return false;
+      this.#isOwnWait = true;
+      // Most requests end within microseconds.
+      const waiting = new Promise((done) =>
+        turns < 100 ? REAL_IMMEDIATE(done) : REAL_TIMEOUT(done, 1),
+      );
+      this.#isOwnWait = false;
+      await waiting;
+    }
+    return false;
+  }
+
+  #fireNext() {
+    const timer = this.#timers.pop();
+    if (timer === undefined) return;
+    this.#now = timer.due;
+    if (timer.repeats) this.schedule(timer);
+    try {
+      timer.fire();
+    } catch (error) {
+      this.#run?.report(error);
+    }
+  }
+
+  #watch(/** @type {number} */ id, /** @type {string} */ type, /** @type {object} */ resource) {
+    if (this.#run === undefined || OF_JAVASCRIPT.includes(type)) return;
+    const isOfAddon = !(
+      type in asyncWrapProviders ||
+      type === "Timeout" ||
+      resource instanceof AsyncResource
+    );
+    if (FILE_REQUEST.test(type) || isOfAddon) this.#requests.set(id, type);
+    else if (POOL_WORK.test(type))
+      this.#poolWork.set(id, "an async function of node:crypto or node:zlib");
+    else if (type === "Timeout" && !this.#isOwnWait)
+      this.#run._tell("real", `timer\t${locateCall()}`);
+    else if (REAL_WORK[type]) this.#reject(REAL_WORK[type], locateCall());
+  }
+
+  #reject(/** @type {string} */ what, /** @type {string} */ where) {
+    this.#isRejected = true;
+    this.#run?._tell("real", `${what}\t${where}`);
+  }
+
+  /** A copy of a replacement may outlive the test. It then calls the original. */
+  #replace(/** @type {any} */ owner, /** @type {string} */ name, /** @type {AnyCall} */ virtual) {
+    const [real, before] = [owner[name], Object.getOwnPropertyDescriptor(owner, name)];
+    const /** @type {AnyCall} */ choose = (...given) =>
+        Reflect.apply(this.#run === undefined ? real : virtual, owner, given);
+    Object.defineProperty(owner, name, { value: choose, configurable: true, writable: true });
+    this.#undo.defer(() =>
+      before ? Object.defineProperty(owner, name, before) : delete owner[name],
+    );
+    return choose;
+  }
+
+  #replaceTimers() {
+    const add = (
+      /** @type {number} */ delay,
+      /** @type {boolean} */ repeats,
+      /** @type {() => void} */ fire,
+    ) => this.schedule(new VirtualTimer(this, { id: ++this.#lastId, delay, repeats, fire }));
+    const round = (/** @type {any} */ delay) =>
+      delay >= 1 && delay < 2 ** 31 ? Math.trunc(delay) : 1;
+    const sleep = (
+      /** @type {number} */ delay,
+      /** @type {unknown} */ value,
+      /** @type {{ signal?: AbortSignal } | undefined} */ options,
+    ) =>
+      new Promise((resolve, reject) => {
+        const signal = options?.signal;
+        const abort = () => {
+          timer.close();
+          const error = new Error("The operation was aborted", { cause: signal?.reason });
+          reject(Object.assign(error, { name: "AbortError", code: "ABORT_ERR" }));
+        };
+        const timer = add(delay, false, () => {
+          signal?.removeEventListener("abort", abort);
+          resolve(value);
+        });
+        if (signal?.aborted) abort();
+        else signal?.addEventListener("abort", abort);
+      });
+    const /** @type {Record<string, AnyCall>} */ promised = {
+        setTimeout: (delay, ...rest) => sleep(round(delay), rest[0], rest[1]),
+        setImmediate: (value, options) => sleep(LONGEST_IMMEDIATE * this.#draw(), value, options),
+        async *setInterval(delay, value, options) {
+          for (;;) yield await sleep(round(delay), value, options);
+        },
+      };
+    const /** @type {Record<string, AnyCall>} */ plain = {
+        setTimeout: (fire, delay, ...given) => add(round(delay), false, () => fire(...given)),
+        setInterval: (fire, delay, ...given) => add(round(delay), true, () => fire(...given)),
+        setImmediate: (fire, ...given) =>
+          add(LONGEST_IMMEDIATE * this.#draw(), false, () => fire(...given)),
+      };
+    for (const [name, virtual] of Object.entries(plain)) {
+      const ofPromise = this.#replace(promisedTimers, name, promised[name] ?? virtual);
+      const clear = name.replace("set", "clear");
+      const realClear = Reflect.get(timers, clear);
+      for (const owner of [globalThis, timers]) {
+        Object.assign(this.#replace(owner, name, virtual), { [promisify.custom]: ofPromise });
+        this.#replace(owner, clear, (/** @type {any} */ timer) =>
+          timer instanceof VirtualTimer || typeof timer !== "object"
+            ? this.clear(timer)
+            : realClear(timer),
+        );
+      }
+    }
+    this.#replace(
+      promisedTimers.scheduler,
+      "wait",
+      (/** @type {number} */ delay, /** @type {any} */ options) =>
+        sleep(round(delay), undefined, options),
+    );
+    this.#replace(promisedTimers.scheduler, "yield", () => promised.setImmediate?.());
+    this.#replace(AbortSignal, "timeout", (/** @type {number} */ delay) => {
+      const controller = new AbortController();
+      const reason = "The operation was aborted due to timeout";
+      add(round(delay), false, () => controller.abort(new DOMException(reason, "TimeoutError")));
+      return controller.signal;
+    });
+  }
+
+  #replaceClocks() {
+    const readDate = this.#replace(Date, "now", () => FIRST_DATE + Math.floor(this.#now));
+    const RealDate = Date;
+    globalThis.Date = new Proxy(RealDate, {
+      construct: (_, given, target) =>
+        Reflect.construct(RealDate, given.length > 0 ? given : [readDate()], target),
+    });
+    this.#undo.defer(() => {
+      globalThis.Date = RealDate;
+    });
+    this.#replace(performance, "now", () => this.#now);
+    this.#replace(process, "uptime", () => this.#now / 1000);
+    const readNanoseconds = () => Math.floor(this.#now * 1e6);
+    const bigint = this.#replace(process.hrtime, "bigint", () => BigInt(readNanoseconds()));
+    const hrtime = this.#replace(process, "hrtime", ([seconds = 0, rest = 0] = []) => {
+      const passed = readNanoseconds() - seconds * 1e9 - rest;
+      return [Math.floor(passed / 1e9), passed % 1e9];
+    });
+    Object.assign(hrtime, { bigint });
+  }
+
+  #replaceChance() {
+    const fill = (/** @type {ArrayBufferView} */ view) => {
+      const bytes = new Uint8Array(view.buffer, view.byteOffset, view.byteLength);
+      bytes.set(bytes.map(() => 256 * this.#draw()));
+      return view;
+    };
+    /** A last argument may be a callback. */
+    const give = (/** @type {unknown} */ value, /** @type {unknown} */ done) =>
+      typeof done === "function" ? process.nextTick(done, null, value) : value;
+    const drawUuid = () =>
+      "xxxxxxxx-xxxx-4xxx-8xxx-xxxxxxxxxxxx".replaceAll("x", () =>
+        Math.floor(16 * this.#draw()).toString(16),
+      );
+    this.#replace(Math, "random", () => this.#draw());
+    this.#replace(
+      crypto,
+      "randomBytes",
+      (/** @type {number} */ size, /** @type {unknown} */ done) =>
+        give(fill(Buffer.alloc(size)), done),
+    );
+    this.#replace(crypto, "randomInt", (...given) => {
+      const [least, end] = typeof given[1] === "number" ? given : [0, given[0]];
+      return give(least + Math.floor((end - least) * this.#draw()), given.at(-1));
+    });
+    this.#replace(crypto, "randomUUID", drawUuid);
+    this.#replace(crypto.webcrypto, "randomUUID", drawUuid);
+    this.#replace(crypto.webcrypto, "getRandomValues", fill);
+  }
+
+  /** SplitMix32. */
+  #draw() {
+    this.#bits = (this.#bits + 0x9e3779b9) | 0;
+    const mixed = Math.imul(this.#bits ^ (this.#bits >>> 16), 0x85ebca6b);
+    const again = Math.imul(mixed ^ (mixed >>> 13), 0xc2b2ae35);
+    return ((again ^ (again >>> 16)) >>> 0) / 2 ** 32;
+  }
+}
+
+/** The frames of the present call outside Node.js and this file, as one JSON string. */
+function locateCall() {
+  const frames = getCallSites(30).filter(
+    ({ scriptName }) => !scriptName.startsWith("node:") && !scriptName.endsWith("raft-chaos.mjs"),
+  );
+  const lines = frames.slice(0, 3).map((it) => `    at ${it.scriptName}:${it.lineNumber}`);
+  return JSON.stringify(lines.join("\n"));
+}
+
 /**
  * `run.steps()` and `run.trace.sent` return at once, so the test's thread must block for a reply.
- * This thread has the pipes or the socket meanwhile.
+ * This thread starts the plan, and watches its exit. It hands the pipes over, which halves the cost
+ * of a question. A socket, and a pipe of Windows, cannot be handed over, so it relays their lines.
  */
 const RELAY = `
 const { spawn } = require("node:child_process");
+const { once } = require("node:events");
 const { parentPort, workerData } = require("node:worker_threads");
 const { program, env, port, lines, signal } = workerData;
 const child = program && spawn(process.execPath, [program, "chaos-plan"], { env });
@@ -419,26 +791,39 @@ function killIfStuck() {
   require("node:fs").writeSync(2, report);
   process.kill(process.pid, "SIGKILL");
 }
+// A stream without its handle neither reads the pipe nor closes it.
+function takeHandle(stream) {
+  const handle = stream._handle;
+  stream._handle = null;
+  handle.readStop();
+  handle.setBlocking(true);
+  return handle;
+}
+const handles = child?.pid && process.platform !== "win32" ? [input, output].map(takeHandle) : null;
+reply(handles?.map(({ fd }) => fd) ?? []);
 // Only a newline ends a line. Node's readline also splits at U+2028.
 let rest = "";
-input.setEncoding("utf8").on("error", () => {}).on("data", (text) => {
-  const whole = (rest + text).split("\\n");
-  rest = whole.pop();
-  for (const line of whole) reply(line);
-});
-input.on("close", () => reply(null));
+if (handles === null)
+  input.setEncoding("utf8").on("error", () => {}).on("close", () => reply(null)).on("data", (text) => {
+    const whole = (rest + text).split("\\n");
+    rest = whole.pop();
+    for (const line of whole) reply(line);
+  });
 output.on("error", () => {});
 lines.on("message", (text) => {
   hasEnded = text === null;
-  if (hasEnded) output.end();
-  else output.write(text);
+  if (!hasEnded) output.write(text);
+  else if (handles === null) output.end();
+  else handles[1].close();
 });
-child?.stderr.setEncoding("utf8").on("data", (text) => (report += text));
-child?.on("error", (error) => (report += error));
-child?.on("close", (status) => {
-  parentPort.postMessage({ status, report });
-  setTimeout(killIfStuck, 10000);
-});`;
+if (child) {
+  child.stderr.setEncoding("utf8").on("data", (text) => (report += text));
+  const exit = once(child, "exit").catch((error) => [(report += error) && null]);
+  Promise.all([exit, once(child.stderr, "close")]).then(([[status]]) => {
+    parentPort.postMessage({ status, report });
+    setTimeout(killIfStuck, 10000);
+  });
+}`;
 
 /** The lines to the plan. After its exit, each reply is empty. */
 class Plan {
@@ -450,6 +835,10 @@ class Plan {
   #replies = 0;
   #hasExited = false;
   #buffer = "";
+  // The pipes from the plan and to it. Empty if the relay has them.
+  /** @type {readonly number[]} */
+  #pipes;
+  #bytes = Buffer.alloc(16 * 1024);
 
   constructor(/** @type {{ program?: string, port?: number }} */ target) {
     const { port1, port2: lines } = new MessageChannel();
@@ -462,7 +851,13 @@ class Plan {
     });
     this.#lines = port1;
     this.isJoined = target.port !== undefined;
-    this.exit = once(relay, "message").then(([result]) => relay.terminate().then(() => result));
+    this.exit = once(relay, "message").then(async ([result]) => {
+      // The end of the relay closes the pipes.
+      this.#hasExited = true;
+      await relay.terminate();
+      return result;
+    });
+    this.#pipes = this.#takeRelayed();
     if (this.isJoined) relay.unref();
   }
 
@@ -474,10 +869,10 @@ class Plan {
 
   ask(/** @type {readonly Name[]} */ fields) {
     if (this.#hasExited) return [];
-    this.#lines.postMessage(`${this.#buffer}${fields.join("\t")}\n`);
-    this.#buffer = "";
-    Atomics.wait(this.#signal, 0, this.#replies++);
-    const /** @type {string | null} */ reply = receiveMessageOnPort(this.#lines)?.message;
+    this.#buffer += `${fields.join("\t")}\n`;
+    this.#flush();
+    const /** @type {string | null} */ reply =
+        this.#pipes.length > 0 ? this.#readLine() : this.#takeRelayed();
     this.#hasExited = reply === null;
     return reply ? reply.split("\t") : [];
   }
@@ -493,8 +888,46 @@ class Plan {
   }
 
   close() {
-    this.#lines.postMessage(this.#buffer);
+    if (!this.#hasExited) this.#flush();
+    this.#hasExited = true;
     this.#lines.postMessage(null);
+  }
+
+  #flush() {
+    const [text, [, output]] = [this.#buffer, this.#pipes];
+    this.#buffer = "";
+    if (output === undefined) return this.#lines.postMessage(text);
+    try {
+      writeFileSync(output, text);
+    } catch {
+      // The plan has exited. The next reply shows that.
+    }
+  }
+
+  /** Null after the plan's exit. */
+  #readLine() {
+    for (let length = 0; ;) {
+      let count = 0;
+      try {
+        count = readSync(
+          this.#pipes[0] ?? 0,
+          this.#bytes,
+          length,
+          this.#bytes.length - length,
+          null,
+        );
+      } catch (/** @type {any} */ error) {
+        if (error.code === "EINTR") continue;
+      }
+      if (count === 0) return null;
+      length += count;
+      if (this.#bytes[length - 1] === NEWLINE) return this.#bytes.toString("utf8", 0, length - 1);
+    }
+  }
+
+  #takeRelayed() {
+    Atomics.wait(this.#signal, 0, this.#replies++);
+    return receiveMessageOnPort(this.#lines)?.message;
   }
 }
 

@@ -129,6 +129,8 @@ struct Options {
   Json::Fields header;
   /// More arguments for `lockstep check`, such as `{"--expect", "known.txt"}`.
   Texts check;
+  /// Says that the test simulates the time, for example by counting ticks. No machine is then too busy for it.
+  bool virtual_time = false;
 };
 
 /// What the test does next. A field that its kind lacks is empty.
@@ -547,6 +549,7 @@ inline Json describe(const Options& options) {
   Json::Fields fields = {{"ordered", options.links == Links::ordered}, {"names", options.names}};
   if (options.runs) fields.emplace_back("runs", *options.runs);
   if (options.together) fields.emplace_back("together", *options.together);
+  if (options.virtual_time) fields.emplace_back("virtual", "own");
   if (!options.offers.empty()) fields.emplace_back("offers", options.offers);
   if (!options.header.empty()) fields.emplace_back("header", Json::object(options.header));
   if (!options.check.empty()) fields.emplace_back("check", options.check);

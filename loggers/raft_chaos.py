@@ -1,17 +1,17 @@
 """A chaos test: it runs your Raft under faults, and checks its messages, its answers and its progress.
 
-    def play(run):
+    async def play(run):
         for step in run.steps():
             if step.kind == "start": cluster.start(step.server)  # from its old storage
             if step.kind == "stop": cluster.stop(step.server)
             if step.kind == "propose": cluster.propose(step.server, step.command)
-            if step.kind == "wait": time.sleep(election_timeout / 10)
+            if step.kind == "wait": await asyncio.sleep(election_timeout / 10)
 
     def test_chaos():
-        chaos_test(play, ordered=False)
+        chaos_test(play, ordered=False, virtual=True)
 
 Log to run.trace, and pass each message through run.arrivals or run.call. Lockstep's docs/chaos.md
-has the rest. Any thread may call a run. The plan and the verdict are in lockstep.mjs, which this file
+has the rest. A Raft with threads leaves out `async` and `virtual`, and any thread may call a run. The plan and the verdict are in lockstep.mjs, which this file
 starts: see loggers/chaos-protocol.md.
 
 Copy this file beside raft_trace.py; it needs nothing else but Python 3.15 and Node.js.
@@ -24,10 +24,14 @@ import inspect
 import json
 import os
 import pathlib
+import random
+import selectors
 import signal
 import socket
 import subprocess
+import sys
 import threading
+import time
 import traceback
 
 if __package__:
@@ -43,6 +47,13 @@ Step.__doc__ = """What the test does next. A request of a client has a command. 
 # The three numbers of a server in the plan's state.
 _ASKS, _REACHABLE, _WRITE = range(3)
 _LONGEST_CALL = 120
+
+# What time.time() gives at the start of each run in virtual time: 1 January 2030.
+_FIRST_DATE = 1_893_456_000
+# A step is blocked when it has outlasted both so many turns of the loop and so many virtual seconds.
+_BLOCKED_TURNS, _BLOCKED_SECONDS = 10_000, 60
+_LONGEST_CALL_OF_THREAD = _SPIN_SECONDS = 0.0001
+_NEEDS_ASYNC = 'virtual=True simulates the clock of asyncio, so play must be `async`. With threads, leave that option out. If your test simulates the time itself, give virtual="own".'
 
 
 class WriteFailed(OSError):
@@ -60,8 +71,10 @@ def chaos_test(play, *, ordered, names=("n1", "n2", "n3", "n4", "n5"), **options
 
     play: takes all steps of a ChaosRun. It may be `async`.
     ordered: whether each link keeps its order and repeats nothing, as one TCP connection does.
+    virtual: True gives an `async` play a simulated clock and seeded chance, so a seed repeats exactly.
+        "own" says that the test simulates the time itself.
     runs: the seeds are 1 to this number. LOCKSTEP_SEEDS=7 or LOCKSTEP_FOR=10m replaces them.
-    together: how many runs play at the same time, each in its own thread.
+    together: how many runs play at the same time, each in its own thread. With virtual=True, only one does.
     offers: the further steps that the test can take, such as ["read", "inspect"].
     names: of five servers. A run uses the first three, four or five.
     header: more fields for the header of each trace, such as {"firstIndex": 0}.
@@ -71,9 +84,13 @@ def chaos_test(play, *, ordered, names=("n1", "n2", "n3", "n4", "n5"), **options
     given = {name: value for name, value in options.items() if value is not None}
     first_line = json.dumps({"ordered": ordered, "names": _plain(list(names)), **given}, default=_to_json)
     pipes = dict.fromkeys(["stdin", "stdout", "stderr"], subprocess.PIPE)
-    with subprocess.Popen(["node", _find_lockstep(), "chaos-plan"], **pipes) as child:
+    is_virtual = options.get("virtual") is True
+    with (
+        subprocess.Popen(["node", _find_lockstep(), "chaos-plan"], **pipes) as child,
+        _VirtualTime() if is_virtual else contextlib.nullcontext() as clock,
+    ):
         plan = _Plan(child.stdout, child.stdin)
-        waves = _Waves(plan, child.stderr)
+        waves = _Waves(plan, child.stderr, clock)
         try:
             plan.tell(first_line)
             while fields := plan.ask("runs"):
@@ -115,18 +132,21 @@ class ChaosRun:
         self._plan, self._lock, self._is_ordered = plan, plan.lock, ordered
         self._places = {str(name): place for place, name in enumerate(servers)}
         # Empty before the first step, and after the run.
-        self._state, self._is_over = [], False
+        self._state, self._is_over, self._steps, self._needs_loop = [], False, 0, None
         self._held, self._started, self._used = collections.defaultdict(list), set(), set()
         self._writes, self._turns, self._receipts = (collections.Counter() for _ in range(3))
 
     def steps(self):
         """The steps, in order. Finish each before you ask for the next. It logs the restarts."""
+        if self._needs_loop and asyncio._get_running_loop() is not self._needs_loop:
+            raise TypeError(_NEEDS_ASYNC)
         while True:
             with self._lock:
                 kind, server, command, member = self._ask("next", results=4) or ["end"] * 4
                 if kind == "end":
                     return
                 self._receipts.clear()
+                self._steps += 1
                 if kind == "start":
                     self._start(int(server))
             server, member = (self.servers[int(place)] if place else None for place in (server, member))
@@ -207,10 +227,11 @@ class ChaosRun:
         """In the step "start": the text that the server's new process gives to `join`."""
         return (self._ask("address", self._find(server)) or [""])[0]
 
-    def _play(self, play):
+    def _play(self, play, clock):
         try:
-            playing = play(self)
-            if inspect.isawaitable(playing):
+            if clock is not None:
+                clock.play(self, play)
+            elif inspect.isawaitable(playing := play(self)):
                 _run_tasks(playing, self.report)
         except (Exception, SystemExit) as error:
             self.report(error)
@@ -385,7 +406,8 @@ class _Plan:
 class _Waves:
     """Plays runs, takes the uncaught errors of all threads, and ends a run that the plan has given up on."""
 
-    def __init__(self, plan, errors):
+    def __init__(self, plan, errors, clock):
+        self._clock = clock
         self._plan, self._report, self._has_exited = plan, b"", False
         self._is_playing, self._changed = False, threading.Condition()
         self._hook, threading.excepthook = threading.excepthook, lambda ended: _report(plan, 0, ended.exc_value)
@@ -409,7 +431,7 @@ class _Waves:
 
     def _play_apart(self, play, run):
         try:
-            run._play(play)
+            run._play(play, self._clock)
         except BaseException as error:
             run.report(error)
         with self._changed:
@@ -423,7 +445,7 @@ class _Waves:
         handler = signal.signal(signal.SIGURG, interrupt)
         try:
             self._is_playing = True
-            run._play(play)
+            run._play(play, self._clock)
         except _Blocked:
             pass
         finally:
@@ -441,13 +463,125 @@ class _Waves:
                 self._changed.wait(0.5)
 
 
-def _run_tasks(playing, report):
+class _Abandoned(BaseException):
+    """Ends a run in virtual time. The plan knows why."""
+
+
+class _VirtualLoop(asyncio.SelectorEventLoop):
+    """Whenever nothing else can run, its time jumps to the next timer."""
+
+    def __init__(self, run):
+        self.now, self._run, self._threads = 0.0, run, threading.active_count()
+        self._step, self._step_began, self._turns = 0, 0.0, 0
+        selector = selectors.DefaultSelector()
+        self._select, selector.select = selector.select, self._jump
+        super().__init__(selector)
+        self._own_sockets = len(selector.get_map())
+
+    def time(self):
+        return self.now
+
+    def run_in_executor(self, executor, function, *given):
+        """A thread would end at a time that no seed fixes. So the loop makes the call itself."""
+        future = self.create_future()
+
+        def call():
+            try:
+                result = function(*given)
+            except Exception as error:
+                future.cancelled() or future.set_exception(error)
+            else:
+                future.cancelled() or future.set_result(result)
+
+        self.call_later(_LONGEST_CALL_OF_THREAD * random.random(), call)
+        return future
+
+    def _jump(self, timeout):
+        if self._step != self._run._steps:
+            self._step, self._step_began, self._turns = self._run._steps, self.now, 0
+        self._turns += 1
+        if len(self._selector.get_map()) > self._own_sockets:
+            self._abandon("real", "a socket or another process", '""')
+        if threading.active_count() > self._threads:
+            self._abandon("real", f"the thread {threading.enumerate()[-1].name}", '""')
+        if self._turns > _BLOCKED_TURNS and self.now - self._step_began > _BLOCKED_SECONDS:
+            self._abandon("blocked")
+        if timeout is None:
+            return self._select(None)
+        # A task that spins on `sleep(0)` must let the time pass.
+        self.now += timeout or (_SPIN_SECONDS if self._turns > _BLOCKED_TURNS // 100 else 0)
+        return []
+
+    def _abandon(self, *fields):
+        """The loop still runs afterwards, to cancel its tasks. One of them may block again."""
+        self._run._tell(*fields)
+        self._own_sockets = self._threads = sys.maxsize
+        self._step_began, self._turns = self.now, 0
+        raise _Abandoned
+
+
+class _VirtualTime(contextlib.ExitStack):
+    """The clocks and the chance of this process, for one run after the other."""
+
+    def __enter__(self):
+        self._loop = None
+        self.callback(random.setstate, random.getstate())
+        real_seed, replacements = random.Random.seed, {}
+        for name, first in [("monotonic", 0), ("perf_counter", 0), ("time", _FIRST_DATE)]:
+            replacements[getattr(time, name)] = lambda first=first: first + self._loop.now
+            replacements[getattr(time, f"{name}_ns")] = lambda first=first: int(first * 10**9) + int(self._loop.now * 1e9)
+        replacements[os.urandom] = random.randbytes
+        replacements = {id(real): self._choose(real, virtual) for real, virtual in replacements.items()}
+        # A module may have its own name for a function, as after `from time import monotonic`.
+        for name, module in list(sys.modules.items()):
+            if name in ("time", "os", "random") or name.partition(".")[0] not in sys.stdlib_module_names:
+                for key, value in list(getattr(module, "__dict__", {}).items()):
+                    if id(value) in replacements:
+                        self._replace(module, key, replacements[id(value)])
+
+        def seed(generator, a=None, version=2):
+            is_drawn = a is None and not _is_called_by_library()
+            real_seed(generator, random.getrandbits(64) if is_drawn else a, version)
+
+        self._replace(random.Random, "seed", self._choose(real_seed, seed))
+        return self
+
+    def play(self, run, play):
+        random.seed(run.seed)
+        self._loop, self._thread = _VirtualLoop(run), threading.current_thread()
+        run._needs_loop = self._loop
+        try:
+            if inspect.isawaitable(playing := play(run)):
+                _run_tasks(playing, run.report, lambda: self._loop)
+        except _Abandoned:
+            pass
+        finally:
+            self._loop.close()
+            self._loop = None
+
+    def _choose(self, real, virtual):
+        """Other threads, such as those of a test runner, keep the real function."""
+        is_virtual = lambda: self._loop is not None and threading.current_thread() is self._thread
+        return lambda *given, **named: (virtual if is_virtual() else real)(*given, **named)
+
+    def _replace(self, owner, name, value):
+        self.callback(setattr, owner, name, getattr(owner, name))
+        setattr(owner, name, value)
+
+
+def _is_called_by_library():
+    """tempfile makes its generator in the first run alone, so that must not draw from the run's chance."""
+    names = (frame.f_globals.get("__name__", "") for frame, _ in traceback.walk_stack(sys._getframe()))
+    return next((name for name in names if name not in (__name__, "random")), "") in sys.stdlib_module_names
+
+
+def _run_tasks(playing, report, loop_factory=None):
     async def finish():
         _watch_tasks(asyncio.get_running_loop(), report, failed.append)
         await playing
 
     failed = []
-    asyncio.run(finish())
+    asyncio.run(finish(), loop_factory=loop_factory)
     for task in failed:
         _report_unseen(task, report)
 

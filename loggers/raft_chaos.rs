@@ -87,6 +87,11 @@ impl<Name: Clone + Display, const TOGETHER: bool> ChaosTest<Name, TOGETHER> {
         ChaosTest { links: self.links, names: self.names, options: self.options }.set("together", runs.to_string())
     }
 
+    /// Says that the test runs on a simulated clock, such as Tokio's paused one. No machine is then too busy for it.
+    pub fn virtual_time(self) -> Self {
+        self.set("virtual", "\"own\"".to_string())
+    }
+
     /// The further steps that the test can take: "compact", "read", "inspect", "members", "transfer" and "unplug".
     pub fn offers(self, offers: &[&str]) -> Self {
         self.set("offers", list_texts(offers))

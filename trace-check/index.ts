@@ -84,6 +84,8 @@ export {
   textReport,
 } from "./report/formats/text.ts";
 export { timelineOf } from "./report/formats/timeline.ts";
+/** @internal Its module names types of Node, which users of the package may not have. */
+export type { ThreadedOptions } from "./run/batches.ts";
 export { checkPaths } from "./run/check.ts";
 export type { CheckedTrace, CheckOptions } from "./run/check-options.ts";
 export { executionKey, hasCalls } from "./run/executions.ts";
@@ -98,8 +100,7 @@ export { lintFile } from "./run/lint.ts";
 export { minimiseCalls } from "./run/minimise-calls.ts";
 export { MappingProposer } from "./run/propose-mapping.ts";
 export { concludeRun } from "./run/suite.ts";
-/** @internal Its module names types of Node, which users of the package may not have. */
-export { serveIfWorker } from "./run/threads.ts";
+export { CheckThread, serveIfWorker } from "./run/threads.ts";
 export { type Verified, verifyFiles } from "./run/verify-files.ts";
 export {
   allowableNames,

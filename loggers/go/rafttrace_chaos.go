@@ -50,6 +50,8 @@ type Chaos struct {
 	Runs int
 	// How many runs play at once. Their clusters must then share nothing.
 	Together int
+	// Says that the test runs on a simulated clock, as in synctest.Test. No machine is then too busy for it.
+	Virtual bool
 	// The further steps that the test can take: "compact", "read", "inspect", "members", "transfer" and "unplug".
 	Offers []string
 	// Of five servers, or n1 to n5. A run uses the first three, four or five.
@@ -118,6 +120,7 @@ func (c Chaos) start() (*plan, error) {
 	}
 	set("runs", c.Runs, c.Runs != 0)
 	set("together", c.Together, c.Together != 0)
+	set("virtual", "own", c.Virtual)
 	set("offers", c.Offers, c.Offers != nil)
 	set("names", c.Names, c.Names != nil)
 	set("header", c.Header, c.Header != nil)

@@ -1,7 +1,7 @@
 /** Answers the lines that are about one run. loggers/chaos-protocol.md describes each. */
 import { shouldDropRejection } from "./plan/elections.ts";
 import type { Server } from "./plan/server.ts";
-import { MISTAKE, type Run } from "./run.ts";
+import { ADVICE_ON_REAL_WORK, describeStep, MISTAKE, type Run } from "./run.ts";
 import { ClientMistake } from "./settings.ts";
 
 /** Gives the fields before the state. */
@@ -31,6 +31,16 @@ export const NOTICES: Readonly<Record<string, Notice>> = {
   log: (run, fields) => void run.log(fields.join("\t"), false),
   answered: (run, fields) => run.answer(fields.join("\t")),
   error: (run, fields) => run.fail(`had an error:\n${readError(fields)}`),
+  real(run, [what, ...fields]) {
+    const where = readError(fields);
+    if (what === "timer") run.realTimer ??= where;
+    else run.fail(`${MISTAKE} It uses ${what}. ${ADVICE_ON_REAL_WORK}\n${where}`);
+  },
+  blocked(run) {
+    const where =
+      run.step === undefined ? "outside a step" : `in the step "${describeStep(run.step)}"`;
+    run.fail(`was blocked ${where}, while its virtual time went on.`);
+  },
   used(run, [part]) {
     run.plan.usesNetwork ||= part === "network";
     run.usesStorage ||= part === "storage";

@@ -1,5 +1,5 @@
 /** The two files of a run: its trace, and its steps. */
-import { appendFileSync } from "node:fs";
+import { appendFileSync, rmSync } from "node:fs";
 
 /** The first line of a file of steps. Each later line has the size of the trace, and a step. */
 export const STEPS_HEADER = "lockstep chaos steps";
@@ -54,6 +54,11 @@ export class Recording {
     appendFileSync(this.#stepsFile, this.#steps);
     this.#lines = "";
     this.#steps = "";
+  }
+
+  /** Deletes both files. */
+  remove(): void {
+    for (const file of [this.file, this.#stepsFile]) rmSync(file);
   }
 
   #count(server: string): number {

@@ -37,6 +37,8 @@ export class Run {
   step: Step | undefined;
   hasTakenAll = false;
   usesStorage = false;
+  /** Where the test has set a real timer in virtual time. Its runner may do that too, and no harm. */
+  realTimer: string | undefined;
   /** How many requests of each kind have succeeded. */
   readonly answers = { propose: 0, read: 0, inspect: 0 };
   readonly #reader: LineReader;
@@ -52,7 +54,8 @@ export class Run {
     const note = (text: string) => this.recording?.note(text);
     this.id = id;
     this.seed = seed;
-    this.plan = new Plan({ seed, settings, note, readSeconds: () => process.uptime() });
+    const readSeconds = settings.clock === "real" ? () => process.uptime() : () => 0;
+    this.plan = new Plan({ seed, settings, note, readSeconds });
     const header = {
       format: "lockstep-raft-wire",
       version: 1,
@@ -74,7 +77,10 @@ export class Run {
     const step = this.plan.next();
     this.step = step;
     this.hasTakenAll = step === undefined;
-    if (step === undefined || this.plan.setback !== undefined) this.#requireCuts();
+    if (step === undefined || this.plan.setback !== undefined) {
+      this.#requireCuts();
+      this.#requireVirtualTimers();
+    }
     this.#logStall();
     if (step?.server === undefined) return step;
 
@@ -195,6 +201,11 @@ export class Run {
     this.problem ??= `${MISTAKE} Messages have arrived over cut links. Deliver only what run.arrivals returns.`;
   }
 
+  #requireVirtualTimers(): void {
+    if (this.plan.hasRecovered || this.realTimer === undefined) return;
+    this.problem ??= `${MISTAKE} It has made no progress, and has set a real timer in virtual time. ${ADVICE_ON_TIMERS}\n${this.realTimer}`;
+  }
+
   #logStall(): void {
     const { setback } = this.plan;
     if (setback === undefined || setback === STARVED || this.#hasLoggedStall) return;
@@ -212,6 +223,13 @@ export class Run {
 
 /** It follows "The run with seed 7". */
 export const MISTAKE = "has a mistake in its test.";
+
+const ADVICE_ON_TIMERS =
+  "Call setTimeout by its name when you need it, and keep no copy from before the test. Or leave out the option virtual.";
+
+/** What to do about work that a simulated clock cannot wait for. */
+export const ADVICE_ON_REAL_WORK =
+  "Virtual time cannot wait for that. Replace it in the test, or leave out the option virtual.";
 
 const HOW_TO_ANSWER =
   "Answer a proposal with its step's command. Answer a read or an inspection with its step's command, and the list of the applied commands as texts.";

@@ -1,5 +1,5 @@
 /** Which seeds a test plays, and for how long. */
-import { ClientMistake, MAX_SEED } from "./settings.ts";
+import { ClientMistake, type Clock, MAX_SEED } from "./settings.ts";
 
 /** Some real bugs show in only one run of twelve. */
 const USUAL_RUNS = 48;
@@ -18,18 +18,21 @@ export interface Budget {
 /**
  * @param range the text of LOCKSTEP_SEEDS
  * @param seconds of LOCKSTEP_FOR
+ * @param clock in virtual time, the machine's speed does not choose the seeds
  * @throws ClientMistake
  */
 export function chooseBudget(
   runs: number | undefined,
   range: string | undefined,
   seconds: number | undefined,
+  clock: Clock = "real",
 ): Budget {
   const [first, last] = range ? parseRange(range) : [1, undefined];
   if (seconds !== undefined) return { first, last: last ?? MAX_SEED, seconds, least: 1 };
   if (range || runs !== undefined)
     return { first, last: last ?? (range ? first : (runs ?? first)), seconds: Infinity, least: 1 };
-  return { first, last: USUAL_RUNS, seconds: USUAL_SECONDS, least: LEAST_RUNS };
+  const usualSeconds = clock === "real" ? USUAL_SECONDS : Infinity;
+  return { first, last: USUAL_RUNS, seconds: usualSeconds, least: LEAST_RUNS };
 }
 
 function parseRange(text: string): readonly [number, number | undefined] {

@@ -14,6 +14,7 @@ const OPTIONS = [
   "ordered",
   "runs",
   "together",
+  "virtual",
   "offers",
   "names",
   "header",
@@ -26,11 +27,24 @@ const MAX_TOGETHER = 64;
 /** The test, or its client, has used the plan wrongly. The message says what to do. */
 export class ClientMistake extends Error {}
 
+/**
+ * What the test's waits and its Raft's timers run on. The client simulates a "seeded" clock, with
+ * the chance of each run. The test or its runtime simulates its "own".
+ */
+export type Clock = "real" | "seeded" | "own";
+
+const CLOCKS = new Map<unknown, Clock>([
+  [false, "real"],
+  [true, "seeded"],
+  ["own", "own"],
+]);
+
 export interface Settings {
   readonly isOrdered: boolean;
   /** Undefined if the plan chooses how many runs it makes. */
   readonly runs: number | undefined;
   readonly together: number;
+  readonly clock: Clock;
   readonly offers: readonly Offer[];
   readonly names: readonly string[];
   /** The same as the test logs them, which may be as numbers. */
@@ -54,7 +68,7 @@ export function readSettings(options: unknown): Settings {
     throw new ClientMistake(`There is no option ${name}${suggestion(name, OPTIONS) || "."}`);
 
   const { ordered, runs, together = 1, offers = [], names = NAMES, check = [] } = options;
-  const { header = {}, onlyNetwork } = options;
+  const { header = {}, onlyNetwork, virtual = false } = options;
   if (typeof ordered !== "boolean")
     reject(
       "ordered",
@@ -66,6 +80,10 @@ export function readSettings(options: unknown): Settings {
   if (!isListOf(check, (it) => typeof it === "string"))
     reject("check", check, 'Give a list of arguments, such as ["--mapping", "raft.mapping"]');
   if (!isObject(header)) reject("header", header, 'Give its fields, such as {"firstIndex": 0}');
+  const clock =
+    CLOCKS.get(virtual) ??
+    reject("virtual", virtual, 'Give true, false, or "own" if the test simulates the time itself');
+  const mayPlayTogether = readCount("together", together, MAX_TOGETHER);
 
   const isOnlyNetwork = onlyNetwork !== undefined;
   const loggedNames = readNames(names, isOnlyNetwork);
@@ -73,7 +91,9 @@ export function readSettings(options: unknown): Settings {
   return {
     isOrdered: ordered,
     runs: runs === undefined ? undefined : readCount("runs", runs, MAX_SEED),
-    together: readCount("together", together, MAX_TOGETHER),
+    // The timers and the chance of a process can serve only one run.
+    together: clock === "seeded" ? 1 : mayPlayTogether,
+    clock,
     offers,
     names: loggedNames.map(String),
     loggedNames,

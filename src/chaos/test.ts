@@ -1,10 +1,11 @@
-/** One chaos test: it answers its client's lines, and has each wave of runs checked before the next. */
+/** One chaos test: it answers its client's lines, and has each wave of runs checked. */
 import { join } from "node:path";
 import { counted } from "../support/counted.ts";
+import { Checks } from "./checks.ts";
 import { answerQuestion, findServer, NOTICES, orFail, QUESTIONS, readError } from "./lines.ts";
 import { STARVED } from "./plan/stalls.ts";
 import { Processes } from "./processes.ts";
-import { describeStep, Run } from "./run.ts";
+import { ADVICE_ON_REAL_WORK, describeStep, MISTAKE, Run } from "./run.ts";
 import { findFirstSeed, type Seeds } from "./seeds.ts";
 import { ClientMistake, type Settings } from "./settings.ts";
 import { Totals } from "./totals.ts";
@@ -16,6 +17,8 @@ export interface TestOptions {
   readonly mapping: readonly string[];
   /** For the traces. Null if the test takes only the faults of the network. */
   readonly folder: string | null;
+  /** Whether green traces stay too. */
+  readonly keepsTraces?: boolean;
 }
 
 /** Why a test is red, besides its traces. */
@@ -31,12 +34,9 @@ const NOT_ALL_STEPS =
 export class ChaosTest {
   readonly totals = new Totals();
   problem: Problem | undefined;
-  /** The seed of the red trace that the report explains first. */
-  redSeed: number | undefined;
+  readonly checks: Checks;
   /** Whether the client has been told that no run follows. */
   isOver = false;
-  /** Checks these traces, and gives the first that is red. A test with a folder must set it. */
-  check: ((files: readonly string[]) => Promise<string | undefined>) | undefined;
   readonly #options: TestOptions;
   readonly #processes = new Processes();
   readonly #began = process.uptime();
@@ -46,6 +46,7 @@ export class ChaosTest {
 
   constructor(options: TestOptions) {
     this.#options = options;
+    this.checks = new Checks(options.settings.clock, options.keepsTraces === true);
   }
 
   /** Takes one line of the client. It gives the reply, if that line is a question. @throws ClientMistake */
@@ -87,16 +88,18 @@ export class ChaosTest {
     const run = this.#runs.find(({ hasTakenAll }) => !hasTakenAll);
     if (run !== undefined) this.#noteDeath(run);
     this.#processes.close();
-    await this.#endWave();
+    this.#endWave();
+    await this.checks.finish();
   }
 
   async #beginWave(): Promise<string> {
     const { settings, seeds, mapping, folder } = this.#options;
     for (const run of this.#runs) if (!run.hasTakenAll) run.fail(NOT_ALL_STEPS);
-    await this.#endWave();
+    this.#endWave();
+    await this.checks.catchUp();
 
     const isRed =
-      this.problem !== undefined || this.redSeed !== undefined || this.totals.isHopeless;
+      this.problem !== undefined || this.checks.redSeed !== undefined || this.totals.isHopeless;
     const next = isRed ? [] : seeds.take(settings.together, process.uptime() - this.#began);
     this.#runs = next.map((id) => {
       const seed = findFirstSeed(id);
@@ -109,7 +112,7 @@ export class ChaosTest {
     return this.#runs.flatMap(({ id, servers }) => [id, servers.length]).join("\t");
   }
 
-  async #endWave(): Promise<void> {
+  #endWave(): void {
     this.#processes.dismiss();
     this.#noteProblems();
     this.flush();
@@ -119,10 +122,7 @@ export class ChaosTest {
       this.totals.add(run);
       if (run.plan.setback === STARVED) this.#options.seeds.repeat(run.id);
     }
-
-    const files = runs.flatMap(({ recording }) => recording?.file ?? []);
-    const red = files.length > 0 ? await this.check?.(files) : undefined;
-    this.redSeed ??= red === undefined ? undefined : runs[files.indexOf(red)]?.seed;
+    this.checks.add(runs, { hasProblem: this.problem !== undefined });
   }
 
   /** The test's process has ended. Any of its runs may be the cause. */
@@ -155,6 +155,8 @@ export class ChaosTest {
   }
 
   async #invite(run: Run, number: string | undefined): Promise<string> {
+    if (this.#options.settings.clock !== "real")
+      run.fail(`${MISTAKE} It asks for the address of another process. ${ADVICE_ON_REAL_WORK}`);
     const address = await this.#processes.invite(run, findServer(run, number));
     return `${address}\t${run.plan.writeState()}`;
   }

@@ -14,6 +14,9 @@ const HOPELESS_RUNS = 12;
 /** With so many acknowledged commands, some read must have succeeded too. */
 const MANY_ANSWERS = 50;
 
+const VIRTUAL_ADVICE =
+  "In the others, no leader lasted. Let the step wait take a tenth of an election timeout. If it does, your Raft cannot elect or keep a leader, or it reads a clock that is not simulated.";
+
 const BUSY_ADVICE =
   "In the others, no leader lasted. Choose a longer election timeout, or play fewer runs together. If the machine is idle, your Raft cannot elect or keep one.";
 
@@ -51,14 +54,15 @@ export class Totals {
   }
 
   /** Why a pass would say too little. Undefined if it would not. */
-  findLack({ offers }: Settings): string | undefined {
+  findLack({ offers, clock }: Settings): string | undefined {
+    const advice = clock === "real" ? BUSY_ADVICE : VIRTUAL_ADVICE;
     if (!this.#uses.network)
       return "No message has met the network's faults. Pass each one through run.arrivals or run.call.";
     if (2 * this.#checked.size < this.#seeds.size)
-      return `Too few runs could be checked for progress: ${this.#checked.size} of ${counted(this.#seeds.size, "seed")}. ${BUSY_ADVICE}`;
+      return `Too few runs could be checked for progress: ${this.#checked.size} of ${counted(this.#seeds.size, "seed")}. ${advice}`;
     const size = this.#findUncheckedSize();
     if (size !== undefined)
-      return `Too few runs could be checked for progress: none with ${size} servers. ${BUSY_ADVICE}`;
+      return `Too few runs could be checked for progress: none with ${size} servers. ${advice}`;
     if (offers.includes("inspect") && this.#answers.inspect === 0)
       return 'The test offers "inspect", and has answered none. Call run.answered(command, state) in that step.';
     // A test that reports no answers at all still takes the step "read" for its messages.

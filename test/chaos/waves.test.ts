@@ -14,5 +14,5 @@ test.for([
 ] as const)("of %j, the run to repeat is that of %s", async ([files, red]) => {
   const waves = new Waves(parseCheckArguments(["docs/examples"]), { engine: createFileEngine(1) });
 
-  expect(await waves.check(files)).toBe(red);
+  expect(await waves.check(files)).toEqual({ red, green: [PASSED] });
 });

@@ -37,20 +37,26 @@ export const chaosBenchmark: Benchmark = {
   },
 };
 
-/** Its timers are real, so the traces differ from run to run. @returns their folder */
+/** @returns the folder of its traces */
 async function playChaosTest(bench: Bench): Promise<string> {
-  const { folder, progress } = bench;
   const runs = sized(bench, RUNS);
-  progress(`the chaos test of the manual's small Raft, with the seeds 1 to ${runs}`);
-  cpSync(join(packageFolder(), "docs", "examples", "chaos"), folder, { recursive: true });
-  for (const name of ["raft-chaos.mjs", "raft-trace.mjs"])
-    cpSync(join(packageFolder(), "loggers", name), join(folder, name));
-
-  const traces = join(folder, "traces");
-  const LOCKSTEP = await copySingleFile(folder);
-  const env = { ...process.env, LOCKSTEP, LOCKSTEP_SEEDS: `1-${runs}`, LOCKSTEP_TRACES: traces };
-  await runChild(process.execPath, ["chaos.test.mjs"], { cwd: folder, env });
+  bench.progress(`the chaos test of the manual's small Raft, with the seeds 1 to ${runs}`);
+  const traces = join(bench.folder, "traces");
+  const env = {
+    ...(await copyGuide(bench.folder)),
+    LOCKSTEP_SEEDS: `1-${runs}`,
+    LOCKSTEP_TRACES: traces,
+  };
+  await runChild(process.execPath, ["chaos.test.mjs"], { cwd: bench.folder, env });
   return traces;
+}
+
+/** Copies the manual's chaos tests into a folder. @returns the environment for them */
+export async function copyGuide(folder: string): Promise<NodeJS.ProcessEnv> {
+  cpSync(join(packageFolder(), "docs", "examples", "chaos"), folder, { recursive: true });
+  for (const name of ["raft-chaos.mjs", "raft-trace.mjs", "raft_chaos.py", "raft_trace.py"])
+    cpSync(join(packageFolder(), "loggers", name), join(folder, name));
+  return { ...process.env, LOCKSTEP: await copySingleFile(folder) };
 }
 
 /** What any check must do. */

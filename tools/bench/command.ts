@@ -21,6 +21,7 @@ import {
   runBenchmark,
 } from "./benchmark.ts";
 import { chaosBenchmark } from "./chaos.ts";
+import { chaosRunsBenchmark } from "./chaos-runs.ts";
 import { checkBenchmark } from "./check.ts";
 import { coreBenchmark } from "./core.ts";
 import { electionsBenchmark } from "./elections.ts";
@@ -87,6 +88,7 @@ const BENCHMARKS: readonly Benchmark[] = [
   },
   wireBenchmark,
   chaosBenchmark,
+  chaosRunsBenchmark,
   startBenchmark,
   longBenchmark,
   electionsBenchmark,

@@ -33,7 +33,8 @@ import type { CheckedTrace, CheckOptions } from "./check-options.ts";
 import { type Sequel, showCalls, showCounted, unpackTrace } from "./checked-trace.ts";
 import { executionKey, formatOf, groupSectionsOf, validSteps } from "./executions.ts";
 import { nameRow, nameSections } from "./row-names.ts";
-import { inThreads } from "./threads.ts";
+import type { Task } from "./task.ts";
+import { type CheckThread, inThreads } from "./threads.ts";
 
 /**
  * What one trace adds to the result. `checked` is there if it diverges, or if its events are
@@ -44,6 +45,12 @@ type TraceResult = readonly [
   checked?: CheckedTrace | undefined,
   part?: CertifiedPart,
 ];
+
+/** The options of a check that may have a thread of its own. */
+export interface ThreadedOptions extends CheckOptions {
+  /** Checks each trace first. A trace that gets no verdict there is checked in this thread. */
+  readonly thread?: CheckThread | undefined;
+}
 
 /** The name of a trace, and its first file. */
 interface Named extends Pick<Section, "name" | "file"> {
@@ -81,7 +88,7 @@ export function nameByFile(
 /** Sends traces to the engine in batches, and adds up the results. */
 export class Check {
   readonly tally: Tally;
-  readonly #options: CheckOptions;
+  readonly #options: ThreadedOptions;
   readonly #rules: readonly string[] | null;
   /** 0 if step traces must be loaded whole for the engine. */
   readonly #workers: number;
@@ -95,7 +102,7 @@ export class Check {
   #hasAsked = false;
   #readWords: Words | undefined;
 
-  constructor(options: CheckOptions) {
+  constructor(options: ThreadedOptions) {
     this.#options = options;
     this.#rules = options.countRules ? rulesIn(this.#words) : null;
     this.#workers = options.needsEvents ? 0 : (options.engine.workers ?? 0);
@@ -147,10 +154,8 @@ export class Check {
     // The shared guesses are in this thread, so it takes all traces after the first with such names.
     const isOver = () => shared?.isEmpty === false;
     // A thread always certifies, and sends back neither a certificate nor a mapping.
-    const answers =
-      skipsCertificates || onCertificate || onExecution || onCanonical
-        ? []
-        : inThreads(tasks, this.#workers, { onStage: this.#options.onStage, isOver });
+    const needsThisThread = skipsCertificates || onCertificate || onExecution || onCanonical;
+    const answers = needsThisThread ? [] : this.#askThreads(tasks, isOver);
     for (const [position, item] of items.entries()) {
       const answer = isOver() ? null : await answers[position];
       const [file = ""] = item.files;
@@ -159,6 +164,12 @@ export class Check {
       if (answer) await this.#report(named, answer.counts, checked);
       else await read(item);
     }
+  }
+
+  #askThreads(tasks: readonly Task[], isOver: () => boolean) {
+    const { thread, onStage } = this.#options;
+    if (thread !== undefined && this.#workers > 0) return tasks.map((task) => thread.check(task));
+    return inThreads(tasks, this.#workers, { onStage, isOver });
   }
 
   /** The sections of a file that are still to be checked. An exact, valid step trace has none. */

@@ -10,8 +10,7 @@ import type { CheckResult } from "../report/formats/result.ts";
 import { createPathRows } from "../report/formats/rows.ts";
 import { SharedGuesses } from "../survey/names/shared.ts";
 import { assumeNoTrace } from "../verdict/assumptions.ts";
-import { Check, nameByFile } from "./batches.ts";
-import type { CheckOptions } from "./check-options.ts";
+import { Check, nameByFile, type ThreadedOptions } from "./batches.ts";
 import { executionKey } from "./executions.ts";
 
 /**
@@ -23,7 +22,7 @@ import { executionKey } from "./executions.ts";
  */
 export async function checkPaths(
   paths: readonly (string | Source)[],
-  options: CheckOptions,
+  options: ThreadedOptions,
   listed?: Awaited<ReturnType<typeof listTraces>>,
 ): Promise<CheckResult> {
   const started = process.uptime();

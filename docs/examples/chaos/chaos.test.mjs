@@ -36,4 +36,5 @@ async function play(run) {
   }
 }
 
-test("chaos", () => chaosTest({ ordered: false, offers: ["read", "inspect"], together: 3 }, play));
+test("chaos", () =>
+  chaosTest({ ordered: false, offers: ["read", "inspect"], virtual: true }, play));

@@ -1,8 +1,10 @@
-"""A small Raft with a thread and two files for each server. It knows nothing of Lockstep.
+"""A small Raft with two files for each server. It knows nothing of Lockstep.
 
 It has the paper's Figure 2, and a read goes through the log. Its state is the list of its commands.
+Raft has the handlers. AsyncServer runs them in a task of asyncio, and Server in a thread.
 """
 
+import asyncio
 import json
 import os
 import queue
@@ -14,9 +16,9 @@ ELECTION_TIMEOUT = 0.02
 MAX_ENTRIES = 3
 
 
-class Server:
+class Raft:
     def __init__(self, me, servers, folder, send, apply, before_write):
-        """Reads the folder, and starts the server's thread. Give it messages and commands through `inbox`."""
+        """Reads the folder, and starts the server. Give it messages through `inbox`."""
         self.me, self.peers, self.majority = me, [it for it in servers if it != me], len(servers) // 2 + 1
         self.transport, self.apply, self.before_write = send, apply, before_write
         os.makedirs(folder, exist_ok=True)
@@ -25,31 +27,20 @@ class Server:
         self.log = read(self.log_file, [])
         self.role, self.commit_index, self.state, self.waiting = "follower", 0, [], {}
         self.reset_timer()
-        self.inbox = queue.SimpleQueue()
-        self.thread = threading.Thread(target=self.serve, daemon=True)
-        self.thread.start()
+        self.start()
 
     def propose(self, command, done=None):
         """Calls done(state) if the command commits while this server waits for it. None is a read."""
-        self.inbox.put({"type": "Propose", "term": 0, "command": command, "done": done})
+        self.inbox.put_nowait({"type": "Propose", "term": 0, "command": command, "done": done})
 
-    def stop(self):
-        self.inbox.put(None)
-        self.thread.join()
+    def on_timeout(self):
+        self.replicate() if self.role == "leader" else self.campaign()
 
-    def serve(self):
-        while True:
-            try:
-                message = self.inbox.get(timeout=max(0, self.deadline - time.monotonic()))
-            except queue.Empty:
-                self.replicate() if self.role == "leader" else self.campaign()
-                continue
-            if message is None:
-                return
-            if message["term"] > self.term:
-                self.role = "follower"
-                self.save_vote(message["term"], None)
-            getattr(self, "on" + message["type"])(message)
+    def on_message(self, message):
+        if message["term"] > self.term:
+            self.role = "follower"
+            self.save_vote(message["term"], None)
+        getattr(self, "on" + message["type"])(message)
 
     def campaign(self):
         self.save_vote(self.term + 1, self.me)
@@ -151,6 +142,50 @@ class Server:
         with open(f"{path}.new", "w") as file:
             file.write(json.dumps(value))
         os.replace(f"{path}.new", path)
+
+
+class AsyncServer(Raft):
+    def start(self):
+        self.inbox = asyncio.Queue()
+        self.task = asyncio.create_task(self.serve())
+
+    async def stop(self):
+        self.inbox.put_nowait(None)
+        await asyncio.wait([self.task])
+
+    async def serve(self):
+        while True:
+            try:
+                async with asyncio.timeout_at(self.deadline):
+                    message = await self.inbox.get()
+            except TimeoutError:
+                self.on_timeout()
+                continue
+            if message is None:
+                return
+            self.on_message(message)
+
+
+class Server(Raft):
+    def start(self):
+        self.inbox = queue.SimpleQueue()
+        self.thread = threading.Thread(target=self.serve, daemon=True)
+        self.thread.start()
+
+    def stop(self):
+        self.inbox.put(None)
+        self.thread.join()
+
+    def serve(self):
+        while True:
+            try:
+                message = self.inbox.get(timeout=max(0, self.deadline - time.monotonic()))
+            except queue.Empty:
+                self.on_timeout()
+                continue
+            if message is None:
+                return
+            self.on_message(message)
 
 
 def read(path, default):

@@ -12,7 +12,7 @@ const PATIENCE = 600;
 const BACK_OFF = 1.25;
 /** So many equal tries are no accident. */
 const REPEATS = 3;
-/** A disk or a thread can hang for a moment. In simulated time, more waits stand for these seconds. */
+/** A disk or a thread can hang for a moment. If a test has not said that its time is simulated, more waits stand for these seconds. */
 const PATIENT_SECONDS = 5;
 const SIMULATED_PATIENCE = 5 * PATIENCE;
 
@@ -57,7 +57,8 @@ export function diagnoseIdleness(
   const isHasty = waits < MIN_WAITS_PER_TERM * terms;
   if (isHasty && terms >= HASTY_TERMS) return STARVED;
   if (waits < Math.max(PATIENCE, BACK_OFF * since)) return undefined;
-  if (waits < SIMULATED_PATIENCE && watch.idleSeconds < PATIENT_SECONDS) return undefined;
+  const mayHang = cluster.settings.clock === "real" && waits < SIMULATED_PATIENCE;
+  if (mayHang && watch.idleSeconds < PATIENT_SECONDS) return undefined;
 
   const [first] = behind;
   if (first !== undefined && behind.every(({ applied }) => applied >= goal + AHEAD))

@@ -1,6 +1,7 @@
 /** `lockstep chaos-plan`: the child process of a chaos test. */
 import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { resolve } from "node:path";
+import { CheckThread } from "../../../trace-check/index.ts";
 import { chooseBudget, Seeds } from "../../chaos/seeds.ts";
 import { ClientLines, serveClient } from "../../chaos/serve.ts";
 import { ClientMistake, readSettings, type Settings } from "../../chaos/settings.ts";
@@ -87,7 +88,7 @@ async function serveNetwork(settings: Settings, lines: ClientLines): Promise<Exi
 async function serveTest(settings: Settings, lines: ClientLines, io: CommandIo): Promise<ExitCode> {
   const { LOCKSTEP_SEEDS, LOCKSTEP_FOR, LOCKSTEP_STEP_SECONDS, LOCKSTEP_TRACES } = io.env;
   const seconds = parseDuration("LOCKSTEP_FOR", LOCKSTEP_FOR || undefined) ?? undefined;
-  const seeds = new Seeds(chooseBudget(settings.runs, LOCKSTEP_SEEDS, seconds));
+  const seeds = new Seeds(chooseBudget(settings.runs, LOCKSTEP_SEEDS, seconds, settings.clock));
   const stepSeconds =
     parseDuration("LOCKSTEP_STEP_SECONDS", LOCKSTEP_STEP_SECONDS || undefined) ?? STEP_SECONDS;
   const traces = LOCKSTEP_TRACES || "traces";
@@ -98,7 +99,8 @@ async function serveTest(settings: Settings, lines: ClientLines, io: CommandIo):
   const folder = mkdtempSync(resolve(traces, "chaos-"));
   const options = { ...given, paths: [folder] };
   const mapping = [...(options.mapping ?? []), ...options.read];
-  const test = new ChaosTest({ settings, seeds, mapping, folder });
+  const test = new ChaosTest({ settings, seeds, mapping, folder, keepsTraces: !!LOCKSTEP_TRACES });
+  using thread = settings.clock === "real" ? undefined : new CheckThread();
 
   // The report follows the reason of a red test, which is known only at the end.
   let report = "";
@@ -113,8 +115,8 @@ async function serveTest(settings: Settings, lines: ClientLines, io: CommandIo):
     unbroken: { stdout: keep, stderr: keep },
   };
   const checked = await checkAndReport(options, held, async (_, check) => {
-    const waves = new Waves(options, check);
-    test.check = (files) => waves.check(files);
+    const waves = new Waves(options, { ...check, thread });
+    test.checks.check = (files) => waves.check(files);
     await serveClient(test, lines, reply, stepSeconds).finally(() => test.end());
     return waves.combine();
   });

@@ -1,9 +1,13 @@
 /** What the report of a chaos test has before and after that of its check. */
-import type { Settings } from "../../chaos/settings.ts";
+import type { Clock, Settings } from "../../chaos/settings.ts";
 import type { ChaosTest } from "../../chaos/test.ts";
 
 const CLIENT_LEFT = "The test ended before its last run.";
-const THREADS = "A seed does not fix threads and timers, so the failure may need several tries.";
+const REPEATS: Readonly<Record<Clock, string>> = {
+  real: "A seed does not fix threads and timers, so the failure may need several tries.",
+  seeded: "In virtual time, a seed gives the same run again.",
+  own: "A seed does not fix your test's own chance, so the failure may need several tries.",
+};
 
 /** The one place that decides whether a chaos test is green. */
 export function describeEnding(
@@ -12,7 +16,8 @@ export function describeEnding(
   isAccepted: boolean,
   folder: string,
 ): { readonly isGreen: boolean; readonly before: string; readonly after: string } {
-  const { problem, redSeed, totals, isOver } = test;
+  const { problem, totals, isOver } = test;
+  const { redSeed } = test.checks;
   // A red trace ends the test early, so it explains any lack of runs.
   const isExplained = redSeed !== undefined && totals.usesNetwork;
   const lack = isExplained ? undefined : isOver ? totals.findLack(settings) : CLIENT_LEFT;
@@ -24,7 +29,7 @@ export function describeEnding(
 
   const seeds = problem?.seeds ?? (redSeed === undefined ? [] : [redSeed]);
   const range = seeds.length > 1 ? `${Math.min(...seeds)}-${Math.max(...seeds)}` : seeds[0];
-  const again = `To repeat it, put LOCKSTEP_SEEDS=${range} before your test's command.\n${THREADS}\n`;
+  const again = `To repeat it, put LOCKSTEP_SEEDS=${range} before your test's command.\n${REPEATS[settings.clock]}\n`;
   return {
     isGreen: false,
     before: `The chaos test failed.\n${reason === undefined ? "" : `${reason.trimEnd()}\nThe check of its traces says:\n`}`,

@@ -12,6 +12,7 @@ const SLOW = [
   "restart",
   "check",
   "chaos",
+  "chaos-runs",
   "start",
   "long",
   "explore",

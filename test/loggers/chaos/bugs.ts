@@ -55,7 +55,7 @@ export const BUGS = {
     javascript: ["if (term < this.term) return", "if (false) return"],
   },
   "a higher term ends a leadership": {
-    python: ['self.role = "follower"\n                self.save_vote', "self.save_vote"],
+    python: ['self.role = "follower"\n            self.save_vote', "self.save_vote"],
     javascript: ['this.role = "follower";\n    await this.#saveVote', "await this.#saveVote"],
   },
   "the previous entry must match": {

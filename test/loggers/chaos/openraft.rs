@@ -23,5 +23,5 @@ async fn play(run: ChaosRun<u64>) {
 #[test]
 fn chaos() {
     let runtime = || tokio::runtime::Builder::new_current_thread().enable_time().start_paused(true).build().unwrap();
-    ChaosTest::new(Links::Unordered, [0, 1, 2, 3, 4]).offers(OFFERS).test(|run| runtime().block_on(play(run)));
+    ChaosTest::new(Links::Unordered, [0, 1, 2, 3, 4]).virtual_time().offers(OFFERS).test(|run| runtime().block_on(play(run)));
 }

@@ -15,6 +15,10 @@ function expectGreenOrStarved({ status, output }: ReturnType<typeof run>): void 
   if (status !== 0) expect(output).toContain("Too few runs could be checked for progress");
 }
 
+function expectGreen({ status, output }: ReturnType<typeof run>): void {
+  expect([status, output]).toEqual([0, expect.stringMatching(/PASSED: \d+ traces?, certified/)]);
+}
+
 /** Runs that play together may fail by several causes. Only --verbose then explains each in full. */
 async function explainInFull(folder: string): Promise<string> {
   return (await lockstepAgain(["check", "--verbose", join(folder, "traces")])).stdout;
@@ -27,7 +31,12 @@ test("the test of chaos.md has at most 25 lines, and passes by the page's comman
   const folder = newFolder();
   const script = readBlock("docs/chaos.md", "sh").join("\n").replaceAll("/path/to/lockstep", ROOT);
   writeFileSync(join(folder, "guide.sh"), script);
-  expectGreenOrStarved(run("sh -e guide.sh", folder, { LOCKSTEP: "", LOCKSTEP_SEEDS: "1-2" }));
+  expectGreen(run("sh -e guide.sh", folder, { LOCKSTEP: "", LOCKSTEP_SEEDS: "1-2" }));
+});
+
+test("the test with threads passes too", () => {
+  const command = "python3 -m pytest -q -s test_threads.py";
+  expectGreenOrStarved(run(command, createFolder(), { LOCKSTEP_SEEDS: "1" }));
 });
 
 test("the bug of chaos.md gives the page's report", async () => {
@@ -59,7 +68,7 @@ test("the test in JavaScript has at most 28 lines beside its logging", () => {
 
 test("the test in JavaScript passes, and a bug gives the steps and the seed", async () => {
   const [folder, { command, raft }] = [createFolder(), EXAMPLES.javascript];
-  expectGreenOrStarved(run(command, folder, { LOCKSTEP_SEEDS: "1" }));
+  expectGreen(run(command, folder, { LOCKSTEP_SEEDS: "1" }));
   edit(folder, raft, BUGS["the term survives a restart"].javascript);
   const { status, output } = run(command, folder, { LOCKSTEP_SEEDS: "1-12" });
   expect(status).toBe(1);

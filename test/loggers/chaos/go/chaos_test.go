@@ -119,7 +119,9 @@ func TestRaft(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		// The clock stops when this function returns, so the last goroutines must end first.
 		defer time.Sleep(time.Minute)
-		chaos.Test(t, play)
+		virtual := chaos
+		virtual.Virtual = true
+		virtual.Test(t, play)
 	})
 }
 

@@ -1,0 +1,24 @@
+import tempfile, time
+from raft_chaos import chaos_test
+from small_raft import ELECTION_TIMEOUT, Server
+
+def play(run):
+    def send(message):
+        if run.trace.sent(message["from"], message):
+            for each in run.arrivals(message["from"], message["to"], message):
+                run.trace.received(each["to"], each)
+                servers[each["to"]].inbox.put(each)
+
+    servers = {}
+    with tempfile.TemporaryDirectory() as disk:
+        for kind, me, command, _ in run.steps():
+            if kind == "start":
+                servers[me] = Server(me, run.servers, f"{disk}/{me}", send, run.trace.applied, run.before_write)
+            if kind == "stop": servers[me].stop()
+            if kind == "propose": servers[me].propose(command, lambda _, it=command: run.answered(it))
+            if kind == "read": servers[me].propose(None, lambda state, it=command: run.answered(it, state))
+            if kind == "inspect": run.answered(command, servers[me].state)
+            if kind == "wait": time.sleep(ELECTION_TIMEOUT / 10)
+
+def test_chaos():
+    chaos_test(play, ordered=False, offers=["read", "inspect"], together=3)

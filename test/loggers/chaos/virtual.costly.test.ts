@@ -1,0 +1,201 @@
+/** In virtual time a seed repeats, real files are waited for, and other real work is rejected. */
+import { globSync, readFileSync } from "node:fs";
+import { basename, join } from "node:path";
+import { describe, expect, test } from "vitest";
+import { isLong } from "../../sample.ts";
+import { run } from "../wire/folder.ts";
+import { BUGS } from "./bugs.ts";
+import { createFolder, EXAMPLES, edit, type Language } from "./project.ts";
+
+type Edit = readonly [file: string, old: string, edited: string];
+
+const [PY_RAFT, PY_TEST] = ["small_raft.py", "test_chaos.py"];
+const [JS_RAFT, JS_TEST] = ["small-raft.mjs", "chaos.test.mjs"];
+
+/** It needs no pytest, which starts slowly. */
+const COMMANDS: Record<Language, string> = {
+  python: "python3 -c __import__('test_chaos').test_chaos()",
+  javascript: EXAMPLES.javascript.command,
+};
+
+function play(language: Language, seeds: string, edits: readonly Edit[], env = {}) {
+  const folder = createFolder();
+  for (const [file, old, edited] of edits) edit(folder, file, [old, edited]);
+  return { folder, ...run(COMMANDS[language], folder, { LOCKSTEP_SEEDS: seeds, ...env }) };
+}
+
+/** The files of a test, by their names. */
+function readKept(folder: string): Record<string, string> {
+  const files = globSync(join(folder, "traces/*/*"));
+  return Object.fromEntries(files.map((file) => [basename(file), readFileSync(file, "utf8")]));
+}
+
+const DRAWS = "0.7 + 0.6 * Math.random()";
+const JS_WRITE = "await new Promise(setImmediate);";
+const importInRaft = (line: string): Edit => [
+  JS_RAFT,
+  "const MAX_ENTRIES",
+  `${line}\nconst MAX_ENTRIES`,
+];
+
+/** Each uses other clocks and other chance than the guide's Raft. */
+const OTHER_SOURCES: Record<Language, readonly Edit[]> = {
+  python: [
+    [PY_RAFT, "MAX_ENTRIES = 3", "MAX_ENTRIES = 3\nimport uuid\nfrom time import time_ns"],
+    [PY_RAFT, "random.uniform", "random.Random().uniform"],
+    [PY_RAFT, '"to": peer,', '"to": peer, "note": f"{time_ns()} {time.time()} {uuid.uuid4()}",'],
+  ],
+  javascript: [
+    importInRaft('import { randomBytes, randomInt } from "node:crypto";'),
+    [JS_RAFT, DRAWS, "randomInt(70, 130) / 100"],
+    [
+      JS_TEST,
+      "to, id: ++calls",
+      "to, id: [++calls, +new Date(), performance.now(), process.hrtime.bigint(), crypto.randomUUID()].join()",
+    ],
+  ],
+};
+
+describe.for(["python", "javascript"] as const)("in %s", (language) => {
+  const keep = { LOCKSTEP_TRACES: "traces" };
+
+  test("a seed gives the same trace, also alone in another process", () => {
+    const last = isLong ? 100 : 3;
+    const all = play(language, `1-${last}`, OTHER_SOURCES[language], keep);
+    expect(all.status, all.output).toBe(0);
+    const again = readKept(play(language, `2-${last}`, OTHER_SOURCES[language], keep).folder);
+    expect(Object.keys(again)).toHaveLength(2 * (last - 1));
+    const kept = readKept(all.folder);
+    expect(Object.keys(again).filter((name) => again[name] !== kept[name])).toEqual([]);
+  });
+
+  test("a red seed is red alone, and only red traces are kept", () => {
+    const [old, edited] = BUGS["the vote survives a restart"][language];
+    const edits = [[EXAMPLES[language].raft, old, edited]] as const;
+    const { folder, output } = play(language, "1-48", edits);
+    const [, seed = ""] = /LOCKSTEP_SEEDS=(\d+) before/.exec(output) ?? [];
+    expect(output).toContain("a seed gives the same run again");
+    const trace = `seed-${seed}.ndjson`;
+    const kept = readKept(folder);
+    const earlier = Object.keys(kept).filter((name) => Number(/\d+/.exec(name)) < Number(seed));
+    expect(earlier).toEqual([]);
+
+    const alone = play(language, seed, edits);
+    expect(alone.status).toBe(1);
+    expect(readKept(alone.folder)[trace] === kept[trace]).toBe(true);
+  });
+});
+
+test.for([
+  [
+    "python",
+    [
+      [
+        PY_RAFT,
+        "self.on_message(message)\n\n\nclass",
+        "await asyncio.to_thread(self.on_message, message)\n\n\nclass",
+      ],
+    ],
+  ],
+  [
+    "javascript",
+    [
+      importInRaft('import { writeFile } from "node:fs/promises";'),
+      [JS_RAFT, JS_WRITE, "await writeFile(this.me + key, JSON.stringify(value));"],
+    ],
+  ],
+] as const)("a Raft in %s that writes real files beside its loop is green", ([language, edits]) => {
+  const { status, output } = play(language, isLong ? "1-100" : "1-2", edits);
+  expect([status, output]).toEqual([0, expect.stringMatching(/in (\d+) of \1 runs, a majority/)]);
+});
+
+const REJECTED: readonly (readonly [string, Language, readonly Edit[], RegExp])[] = [
+  [
+    "a thread",
+    "python",
+    [
+      [
+        PY_TEST,
+        "    servers = {}",
+        "    __import__('threading').Timer(1, int).start()\n    servers = {}",
+      ],
+    ],
+    /It uses the thread Thread-\d+\. Virtual time cannot wait/,
+  ],
+  [
+    "a socket",
+    "python",
+    [
+      [
+        PY_TEST,
+        "    servers = {}",
+        "    await asyncio.start_server(print, '127.0.0.1', 0)\n    servers = {}",
+      ],
+    ],
+    /It uses a socket/,
+  ],
+  [
+    "a play that is not async",
+    "python",
+    [[PY_TEST, "chaos_test(play,", "chaos_test(lambda run: list(run.steps()),"]],
+    /play must be `async`/,
+  ],
+  [
+    "a step that never ends",
+    "python",
+    [[PY_TEST, "await servers[me].stop()", "await asyncio.Event().wait()"]],
+    /was blocked in the step "stop n\d", while its virtual time went on/,
+  ],
+  [
+    "a socket",
+    "javascript",
+    [
+      [
+        JS_TEST,
+        "  let calls",
+        '  (await import("node:net")).createServer().listen(0, "127.0.0.1").unref();\n  let calls',
+      ],
+    ],
+    /It uses a socket/,
+  ],
+  [
+    "work in Node's pool",
+    "javascript",
+    [
+      importInRaft('import { gzip } from "node:zlib";'),
+      [JS_RAFT, JS_WRITE, 'await new Promise((done) => gzip("", done));'],
+    ],
+    /It uses an async function of node:crypto or node:zlib/,
+  ],
+  [
+    "a copy of the real setTimeout",
+    "javascript",
+    [
+      importInRaft("const { setTimeout } = globalThis;"),
+      [JS_RAFT, "TIMEOUT = 20", "TIMEOUT = 20_000"],
+    ],
+    /has set a real timer in virtual time.*small-raft\.mjs:\d+/s,
+  ],
+  [
+    "a step that never ends",
+    "javascript",
+    [[JS_TEST, "await servers.get(server).stop()", "await new Promise(() => {})"]],
+    /was blocked in the step "stop n\d", while its virtual time went on/,
+  ],
+];
+
+test.for(REJECTED)("%s in %s is red, and no server is accused", ([, language, edits, reason]) => {
+  const { status, output } = play(language, "1", edits);
+  expect([status, output]).toEqual([1, expect.stringMatching(reason)]);
+  expect(output).not.toContain("FAILED");
+});
+
+test("a stall is found on a clock that the test simulates itself", () => {
+  const { status, output } = play("javascript", "1", [
+    [JS_TEST, "virtual: true", 'virtual: "own"'],
+    [JS_TEST, "await wait();", "await null;"],
+    [JS_TEST, "const wait = () => setTimeout(ELECTION_TIMEOUT / 10);", "const wait = () => {};"],
+    [JS_TEST, "let calls = 0;", 'let calls = 0;\n  run.arrivals("n1", "n2", {});'],
+  ]);
+  expect([status, output]).toEqual([1, expect.stringContaining("Nobody campaigned in 600 waits")]);
+});
