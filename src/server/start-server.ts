@@ -179,19 +179,17 @@ async function startFromFolder(
     const history = await openHistory(options.files, folder, storage);
     const { snapshotBytes } = limitsOf(options, false);
     const guard = new MachineGuard({ ...options, file: history, snapshotBytes });
+    const hasCommands = opened.state.entries.some(isCommand);
     if (snapshot !== null) {
       const text = snapshots.textOf(baseOf(snapshot)) ?? textOf(snapshot.data);
       const index = snapshot.lastIncludedIndex;
-      await guard.startFromSnapshot({
-        index,
-        restore: () => restoreTo(options.machine, text, index),
-      });
+      const restore = () => restoreTo(options.machine, text, index);
+      await guard.startFromSnapshot({ index, restore }, { hasCommands });
     }
     const stored = { entries: opened.state.entries, base: snapshot?.lastIncludedIndex ?? 0 };
     const keptLimits = await readKeptLimits(options.files, folder);
     const knownLimits = await verifyLog(options.machine, { ...stored, keptLimits });
-    if (snapshot === null)
-      await guard.startFromFirstEntry({ hasCommands: stored.entries.some(isCommand) });
+    if (snapshot === null) await guard.startFromFirstEntry({ hasCommands });
     const core = createCore(options, servers, opened, traceLog);
     const traceable = trace && { servers: traced.servers, hasChanges: trace.hasChanges };
     // `server.json` learns only now that the folder has a flush mark.

@@ -110,9 +110,14 @@ export class MachineGuard {
   }
 
   /** For a start from a snapshot. Rejects with a StateMachineFault if `restore` has no effect. */
-  async startFromSnapshot(restoring: Omit<Restoring, "mayBeAhead">): Promise<void> {
+  async startFromSnapshot(
+    restoring: Omit<Restoring, "mayBeAhead">,
+    { hasCommands }: { readonly hasCommands: boolean },
+  ): Promise<void> {
     if (isShared(this.#subject)) throw describeReuse("shared");
-    await this.#restore({ ...restoring, mayBeAhead: true });
+    // A restored backup has no first snapshot to compare with, and no later command to be ahead by.
+    const mayBeAhead = hasCommands || this.#keeper.known.initial !== undefined;
+    await this.#restore({ ...restoring, mayBeAhead });
   }
 
   /** The server runs from now on. Throws a StateMachineFault if another one runs its restored object. */

@@ -77,6 +77,21 @@ test("a stored state that only gets idle commands is not suspected", async () =>
   expect(await again.takeSnapshot()).toBe(again.status().lastApplied);
 });
 
+test("a reusable object needs a real restore in a folder without evidence, as of a backup", async () => {
+  const server = await restart(new Register());
+  await cluster.execute("job");
+  await server.takeSnapshot();
+  await removeEvidence();
+  const withStub = (commands: string[]) =>
+    Object.assign(around(commands), { isReusable: true, restore() {} });
+  await expect(restart(withStub([]))).rejects.toThrow("restore has not changed the state");
+
+  // A database that has kept its state may skip the snapshot, also if it is ahead of that.
+  await restart(withStub(["job"]));
+  await cluster.execute("later");
+  await restart(withStub(["job", "later"]));
+});
+
 test("a state that changes only for one command is seen", async () => {
   const machine = new Register();
   machine.apply = (command) => {
