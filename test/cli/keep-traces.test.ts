@@ -1,12 +1,12 @@
 /** No option writes over a trace, also if that trace is not among the command's inputs. */
-import { readFileSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { gzipSync, zstdCompressSync } from "node:zlib";
 import { expect, test } from "vitest";
 import { checkCommand } from "../../src/cli/check/check.ts";
 import { exploreCommand } from "../../src/cli/explore/explore.ts";
 import { fuzzCommand } from "../../src/cli/fuzz/fuzz.ts";
-import { requireNoTrace } from "../../src/cli/keep-traces.ts";
+import { chooseTraceFile, requireNoTrace } from "../../src/cli/keep-traces.ts";
 import { makeTemporaryFolder } from "../temporary.ts";
 import { check } from "../trace-check/reports/run-check.ts";
 
@@ -51,4 +51,33 @@ test("a job replaces its own outputs, although they quote a trace or are named l
     `--certificate=${write("certificate.ndjson", "")}`,
   ];
   for (const _ of [1, 2]) expect((await check(...outputs, CORRECT, FAILING)).exitCode).toBe(1);
+});
+
+test.each([
+  ["check --minimise", checkCommand, ["--minimise", FAILING], "docs-examples-votes-twice"],
+  ["fuzz", fuzzCommand, ["--runs=1", "--servers=1"], "seed-1"],
+  [
+    "fuzz --exec",
+    fuzzCommand,
+    ["--exec=node docs/examples/raft.mjs", "--runs=1", "--servers=1"],
+    "seed-1",
+  ],
+])("%s keeps a trace in the folder of --out", async (_, command, words, stem) => {
+  const out = mkdtempSync(join(folder, "out-"));
+  writeFileSync(join(out, `${stem}.ndjson`), TEXT);
+  await command.run([...words, "--out", out], QUIET);
+  expect(readFileSync(join(out, `${stem}.ndjson`), "utf8")).toBe(TEXT);
+  expect(readdirSync(out).sort()).toEqual([`${stem}-2.ndjson`, `${stem}.ndjson`]);
+});
+
+test("a trace replaces only itself, or an earlier one of the same command", () => {
+  const traceOf = (replay: string, line: string) => `${JSON.stringify({ replay })}\n${line}\n`;
+  const stem = join(folder, "Lease");
+  const file = write("Lease.ndjson", traceOf("model Lease.cfg", "before the edit"));
+  expect(chooseTraceFile(stem, traceOf("model Lease.cfg", "after the edit"))).toBe(file);
+  expect(chooseTraceFile(stem, traceOf("model other/Lease.cfg", ""))).toBe(`${stem}-2.ndjson`);
+
+  write("Lease.ndjson", TEXT);
+  expect(chooseTraceFile(stem, TEXT)).toBe(file);
+  expect(chooseTraceFile(stem, `${TEXT}{}\n`)).toBe(`${stem}-2.ndjson`);
 });

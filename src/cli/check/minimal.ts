@@ -12,6 +12,7 @@ import {
 import { makeFolder } from "../../support/folders.ts";
 import { traceText } from "../../trace/writer.ts";
 import type { CommandIo } from "../command.ts";
+import { chooseTraceFile } from "../keep-traces.ts";
 import { cannotWrite } from "../out-folder.ts";
 
 /**
@@ -32,7 +33,7 @@ export function minimalWriter(
     const { text, events, gaveUp } = calls?.failure
       ? await minimiseCalls(calls, calls.failure)
       : (fromThread?.minimal ?? (await minimiseSteps(loaded.trace, verdict.divergence)));
-    const file = join(folder, freeName(loaded.trace.name, written));
+    const file = chooseTraceFile(join(folder, freeName(loaded.trace.name, written)), text);
     try {
       makeFolder(folder);
       writeFileSync(file, text);
@@ -62,7 +63,7 @@ function freeName(trace: string, taken: Set<string>): string {
     .replaceAll(/[^\w.-]+/g, "-")
     .replace(/^[.-]+/, "");
   for (let number = 1; ; number++) {
-    const name = number === 1 ? `${stem}.ndjson` : `${stem}-${number}.ndjson`;
+    const name = number === 1 ? stem : `${stem}-${number}`;
     if (taken.has(name)) continue;
     taken.add(name);
     return name;

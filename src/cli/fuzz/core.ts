@@ -25,6 +25,7 @@ import type { TraceHeader } from "../../trace/format.ts";
 import { traceText } from "../../trace/writer.ts";
 import { badInput, type CommandError, type CommandIo, type RunVerdict } from "../command.ts";
 import { RESERVATION, styled, verdictWord } from "../io.ts";
+import { chooseTraceFile } from "../keep-traces.ts";
 import { cannotWrite, outFolder } from "../out-folder.ts";
 import { byNumber, counted } from "../progress.ts";
 import { LOCKSTEP, quoted } from "../quoted.ts";
@@ -237,9 +238,10 @@ function traceWriter(options: FuzzOptions, io: CommandIo) {
     write: async ({ header, events }: ExecutionTrace) => {
       if (out === null || writeError !== null) return;
       const replay = replayBySeed(Number(header.seed), options, options.seed);
-      const file = join(out, `seed-${header.seed}.ndjson`);
+      const text = traceText({ ...header, replay }, events);
+      const file = chooseTraceFile(join(out, `seed-${header.seed}`), text);
       try {
-        writeFileSync(file, traceText({ ...header, replay }, events));
+        writeFileSync(file, text);
       } catch (error) {
         writeError = cannotWrite(file, error, "name another folder with --out");
         io.stderr(

@@ -10,6 +10,7 @@ import { hasRaftVariables } from "../../tla/model-check/custom/name-steps.ts";
 import type { CustomModel } from "../../tla/model-check/custom/types.ts";
 import type { PrintedState } from "../../tla/model-check/tlc-report.ts";
 import type { CommandIo } from "../command.ts";
+import { chooseTraceFile } from "../keep-traces.ts";
 import { cannotWrite } from "../out-folder.ts";
 import { quotedAll } from "../quoted.ts";
 
@@ -51,7 +52,7 @@ export function saveCounterexample(
   trace: string,
   io: CommandIo,
 ): string | null {
-  const file = join(folder ?? COUNTEREXAMPLE_FOLDER, `${model.name}.ndjson`);
+  const file = chooseTraceFile(join(folder ?? COUNTEREXAMPLE_FOLDER, model.name), trace);
   try {
     makeFolder(dirname(file));
     writeFileSync(file, trace);
