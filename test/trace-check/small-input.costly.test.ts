@@ -56,6 +56,14 @@ test.each([
   },
 );
 
+test("very long commands end in the message about memory too", async () => {
+  const lengthen = (_: string, value: unknown) =>
+    typeof value === "string" && /^c\d$/.test(value) ? value.padEnd(8_000_000, "x") : value;
+  const lines = JSON.parse(JSON.stringify(replicating(3, 1), lengthen));
+  const { malformed, uncertified } = await checkWithHeap(64, lines);
+  expect(malformed[0]?.message ?? uncertified[0]?.reason).toContain("--max-old-space-size");
+});
+
 test("a small heap still has room for a large batch, and for a long command", async () => {
   const lines = JSON.stringify(replicating(2, 2000)).replaceAll('"c7"', `"${"x".repeat(2 ** 19)}"`);
   expect(await checkWithHeap(64, JSON.parse(lines))).toMatchObject({ certified: true });
