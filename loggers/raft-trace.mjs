@@ -63,7 +63,7 @@ const [BY_IDENTITY, BY_VALUE] = [200, 8];
 /** How deeply a value may be nested. */
 const DEEPEST = 500;
 
-/** @typedef {readonly (string | number)[]} Path */
+/** @typedef {(string | number)[]} Path */
 /** @typedef {Map<string, unknown> | null} Kinds */
 /** @typedef {{ servers: readonly unknown[], execution?: string | undefined, firstIndex?: 0 | 1, [more: string]: unknown }} Options */
 /** @typedef {{ test?: object, firstIndex?: 0 | 1, [more: string]: unknown }} RecordOptions */
@@ -88,10 +88,11 @@ export function sentTo(
 }
 
 function withId(/** @type {object} */ message, /** @type {unknown} */ id) {
-  const fields = JSON.parse(jsonOf(typed(message)));
-  if (id === undefined) return fields;
-  for (const name of Object.keys(fields)) if (/^_*id$/i.test(name)) delete fields[name];
-  return { ...fields, id };
+  const /** @type {any} */ fields = plain(typed(message), [], null);
+  for (const name of Object.keys(fields ?? {}))
+    if (fields[name] === undefined || (id !== undefined && /^_*id$/i.test(name)))
+      delete fields[name];
+  return id === undefined ? fields : { ...fields, id };
 }
 
 /** What each trace that is still open does when the process ends. */
@@ -897,7 +898,10 @@ function entryOfLog(
   return Object.keys(own).length === 0 ? logged : { ...logged, $types: own };
 }
 
-/** The whole value as JSON has it. `path` leads to it. `kinds` gets the types that JSON does not show. */
+/**
+ * The whole value as JSON has it. `path` leads to it, and after an error to the part that has failed.
+ * `kinds` gets the types that JSON does not show.
+ */
 function plain(/** @type {any} */ value, /** @type {Path} */ path, /** @type {Kinds} */ kinds) {
   if (typeof value !== "object" || value === null) return primitive(value, path, kinds);
   if (path.length > DEEPEST)
@@ -907,17 +911,36 @@ function plain(/** @type {any} */ value, /** @type {Path} */ path, /** @type {Ki
     );
   const content = contentOf(value, path, kinds);
   if (typeof content !== "object" || content === null) return primitive(content, path, null);
-  const logged = Array.isArray(content) ? new Array(content.length) : Object.create(null);
-  for (const key of Array.isArray(content) ? content.keys() : Object.keys(content))
-    logged[key] = isSimple(content[key])
-      ? content[key]
-      : plain(content[key], [...path, key], kinds);
+  if (Array.isArray(content)) {
+    const /** @type {unknown[]} */ items = [];
+    for (let at = 0; at < content.length; at++) items.push(plainPart(content[at], at, path, kinds));
+    return items;
+  }
+  // V8 copies a whole object, and writes that copy, much faster than one that is built field by field.
+  const fields = { ...content };
+  for (const key in fields)
+    if (!isSimple(fields[key]) && Object.hasOwn(fields, key))
+      fields[key] = plainPart(fields[key], key, path, kinds);
+  return fields;
+}
+
+function plainPart(
+  /** @type {unknown} */ part,
+  /** @type {string | number} */ key,
+  /** @type {Path} */ path,
+  /** @type {Kinds} */ kinds,
+) {
+  if (isSimple(part)) return part;
+  path.push(key);
+  const /** @type {unknown} */ logged = plain(part, path, kinds);
+  path.pop();
   return logged;
 }
 
-/** Whether JSON has a value as it is. It spares a path for each byte of a Buffer. */
+/** Whether JSON has a value as it is. */
 function isSimple(/** @type {unknown} */ value) {
-  return typeof value === "string" || (Number.isFinite(value) && !Object.is(value, -0));
+  if (typeof value === "number") return Number.isFinite(value) && !Object.is(value, -0);
+  return typeof value === "string" || typeof value === "boolean";
 }
 
 function primitive(
@@ -942,7 +965,8 @@ function contentOf(/** @type {any} */ value, /** @type {Path} */ path, /** @type
   // Most values are plain, and have no type to note.
   const prototype = Object.getPrototypeOf(value);
   const isUsual = prototype === Object.prototype || prototype === Array.prototype;
-  if (kinds === null && isUsual && value.toJSON === undefined) return value;
+  if (kinds === null && value.toJSON === undefined && (isUsual || showsAll(value, prototype)))
+    return value;
   const name = value.constructor?.name;
   if (value instanceof ArrayBuffer || ArrayBuffer.isView(value)) {
     note(
@@ -965,6 +989,13 @@ function contentOf(/** @type {any} */ value, /** @type {Path} */ path, /** @type
   }
   if (!isPlain) note(kinds, path, `class ${name}`);
   return withoutToJson(value, path, kinds);
+}
+
+/** Whether the own fields of an instance are all of it. */
+function showsAll(/** @type {object} */ value, /** @type {object | null} */ prototype) {
+  if (prototype === null) return true;
+  const { isNative, hidden } = classOf(value, prototype);
+  return !isNative && hidden.length === 0 && Object.keys(value).length > 0;
 }
 
 function withoutToJson(
@@ -1023,7 +1054,7 @@ const reported = new Set();
 /** A program hides a callback or a promise from JSON because only this server has it. */
 function canBeLogged(/** @type {unknown} */ hidden, /** @type {Path} */ path) {
   try {
-    plain(hidden, path, null);
+    plain(hidden, [...path], null);
     return true;
   } catch (error) {
     if (!(error instanceof NotWhole)) throw error;
@@ -1052,17 +1083,29 @@ function note(
   kinds.set(names.join(".") + (what && ` (${what})`), type);
 }
 
-/** The fields of an instance of a class. Each private field needs a getter of its name. */
-function fieldsOf(/** @type {object} */ value, /** @type {Path} */ path) {
-  const { name } = value.constructor;
+/** @typedef {{ isNative: boolean, hidden: string[], getters: string[] }} Class */
+const /** @type {WeakMap<object, Class>} */ classes = new WeakMap();
+
+/** What the source of an instance's class says. It is read once. */
+function classOf(/** @type {object} */ value, /** @type {object} */ prototype) {
+  const known = classes.get(prototype);
+  if (known !== undefined) return known;
   const source = prototypesOf(value)
     .map((each) => String(each.constructor))
     .join();
   // The second form is what TypeScript makes of a private field for an older target.
   const hidden =
     source.match(/(?<=this\.#)\w+\b(?!\()|(?<=__classPrivateFieldSet\(this, _[^\W_]+_)\w+/g) ?? [];
-  const getters = gettersOf(value);
-  if (source.includes("[native code]")) throw notWhole(path, name);
+  const read = { isNative: source.includes("[native code]"), hidden, getters: gettersOf(value) };
+  classes.set(prototype, read);
+  return read;
+}
+
+/** The fields of an instance of a class. Each private field needs a getter of its name. */
+function fieldsOf(/** @type {object} */ value, /** @type {Path} */ path) {
+  const { name } = value.constructor;
+  const { isNative, hidden, getters } = classOf(value, Object.getPrototypeOf(value));
+  if (isNative) throw notWhole(path, name);
   const unseen = hidden.find((key) => !getters.includes(key));
   if (unseen !== undefined) throw notWhole([...path, `#${unseen}`], name);
   const own = Object.keys(value);
