@@ -486,8 +486,9 @@ class VirtualTimer {
     return this.id;
   }
 
-  [Symbol.dispose]() {
-    this.close();
+  // As a method, it would make each user's compiler need the types of `using`.
+  static {
+    Object.assign(VirtualTimer.prototype, { [Symbol.dispose]: VirtualTimer.prototype.close });
   }
 }
 

@@ -16,7 +16,7 @@ const TRACE = "handler-trace.schema.json";
 const ADAPTER = "adapter.schema.json";
 
 const WORDS = wordsOf(
-  ...["kernel/decode", "read/handlers/call"].map((name) => `trace-check/${name}.ts`),
+  ...["kernel/read/decode", "read/handlers/call"].map((name) => `trace-check/${name}.ts`),
   ...["answer", "offers", "protocol"].map((name) => `src/fuzz/targets/adapter/protocol/${name}.ts`),
 );
 
