@@ -1,6 +1,4 @@
 /** A cluster in this process whose servers come and go, over TCP on loopback. */
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import {
   KeyValueMachine,
@@ -11,11 +9,12 @@ import {
   startServer,
 } from "../../src/index.ts";
 import { freePorts } from "../../src/server/cluster/network/ports.ts";
+import { makeTemporaryFolder } from "../temporary.ts";
 
 const CLUSTER = "changing";
 
 export class ChangingCluster {
-  readonly folder = mkdtempSync(join(tmpdir(), "lockstep-members-"));
+  readonly folder = makeTemporaryFolder("lockstep-members-");
   readonly running = new Map<string, NodeServer>();
   readonly logged: {
     readonly server: string;
@@ -101,7 +100,6 @@ export class ChangingCluster {
   async remove(): Promise<void> {
     this.client.close();
     await Promise.all([...this.running.keys()].map((id) => this.stop(id)));
-    rmSync(this.folder, { recursive: true, force: true });
   }
 
   #traceOf(id: string): Partial<NodeServerOptions> {

@@ -1,10 +1,10 @@
 /** The long cases of designs.test.ts. */
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { lockstepAgain } from "../../cli/program.ts";
 import { isSoak, thin } from "../../sample.ts";
+import { makeTemporaryFolder } from "../../temporary.ts";
 import { CHECKS, named } from "./designs.setup.ts";
 import { boundsOf, designsIn, largerModel, termsNeeded } from "./designs.ts";
 
@@ -12,18 +12,14 @@ const AN_HOUR = 3_600_000;
 const FEW_RUNS = 20;
 
 async function search(files: Readonly<Record<string, string>>, runs?: number) {
-  const folder = mkdtempSync(join(tmpdir(), "lockstep-book-"));
-  try {
-    for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
-    const how = runs === undefined ? ["--engine", "compiled"] : ["--simulate", String(runs)];
-    const { stdout, stderr } = await lockstepAgain(["model", "Larger.cfg", "--json", ...how], {
-      cwd: folder,
-    });
-    expect(stdout, stderr).not.toBe("");
-    return JSON.parse(stdout).models[0];
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
+  const folder = makeTemporaryFolder("lockstep-book-");
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
+  const how = runs === undefined ? ["--engine", "compiled"] : ["--simulate", String(runs)];
+  const { stdout, stderr } = await lockstepAgain(["model", "Larger.cfg", "--json", ...how], {
+    cwd: folder,
+  });
+  expect(stdout, stderr).not.toBe("");
+  return JSON.parse(stdout).models[0];
 }
 
 describe("a book that calls the design OwnTerm safe", () => {

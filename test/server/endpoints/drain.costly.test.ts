@@ -1,9 +1,6 @@
 /** What the clients of a server learn when it stops. */
 import { once } from "node:events";
-import { mkdtempSync, rmSync } from "node:fs";
 import { type AddressInfo, createServer } from "node:net";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { afterEach, expect, onTestFinished, test } from "vitest";
 import { startServer } from "../../../src/index.ts";
 import { ServerConnection } from "../../../src/server/client/server-connection.ts";
@@ -15,13 +12,14 @@ import {
   writeRequest,
 } from "../../../src/server/codec/index.ts";
 import { redirectIfStopping } from "../../../src/server/endpoints/drain.ts";
+import { makeTemporaryFolder } from "../../temporary.ts";
 import { Register, until } from "../cluster.ts";
 import { closeRaw, dialRaw, frame, hello, type Raw } from "../transport/raw.ts";
 
 afterEach(closeRaw);
 
 async function start() {
-  const folder = mkdtempSync(join(tmpdir(), "lockstep-drain-"));
+  const folder = makeTemporaryFolder("lockstep-drain-");
   const machine = new Register();
   const server = await startServer({
     founding: true,
@@ -34,7 +32,7 @@ async function start() {
     folder,
     machine,
   });
-  onTestFinished(() => server.stop().then(() => rmSync(folder, { recursive: true })));
+  onTestFinished(() => server.stop());
   await server.waitForLeader();
   return { server, machine, address: server.address ?? "", http: server.httpAddress ?? "" };
 }

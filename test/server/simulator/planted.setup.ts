@@ -1,6 +1,5 @@
 /** What planted.costly.test.ts and its long cases share. */
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "vitest";
 import { DEFAULT_SIZES } from "../../../src/cli/fuzz/options.ts";
@@ -9,6 +8,7 @@ import { Simulator } from "../../../src/server/simulator/simulator.ts";
 import { ROOT } from "../../../tools/build/prepare.ts";
 import { bundleWith } from "../../mutants/bundle-with.ts";
 import { plant } from "../../mutants/plant.ts";
+import { makeTemporaryFolder } from "../../temporary.ts";
 import { BROKEN_HOSTS } from "./broken-hosts.ts";
 import { DEFECTS } from "./defects.ts";
 
@@ -35,7 +35,7 @@ export function sourcesWith(name: string): ReadonlyMap<string, string> {
 
 /** A simulator in which some sources are replaced. */
 export async function openSimulator(sources: ReadonlyMap<string, string>) {
-  const folder = mkdtempSync(join(tmpdir(), "lockstep-planted-"));
+  const folder = makeTemporaryFolder("lockstep-planted-");
   const program = join(folder, "worker.mjs");
   await bundleWith(sources, "src/server/simulator/worker.ts", program);
   const simulator = new Simulator(program);
@@ -48,10 +48,7 @@ export async function openSimulator(sources: ReadonlyMap<string, string>) {
     },
     /** The next run gets a new thread. */
     restart: () => simulator.close(),
-    async close(): Promise<void> {
-      await simulator.close();
-      rmSync(folder, { recursive: true });
-    },
+    close: () => simulator.close(),
   };
 }
 

@@ -1,6 +1,5 @@
 import { execFile } from "node:child_process";
-import { mkdtemp, readdir, readFile, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { readdir, readFile } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { parseConfiguration } from "../../../src/tla/compiler/configuration.ts";
 import { compileModel } from "../../../src/tla/compiler/model.ts";
@@ -13,6 +12,7 @@ import { readTree } from "../../../src/tla/parser/in-node.ts";
 import { locateJava } from "../../../src/tla/setup/java.ts";
 import { specFolders } from "../../../src/tla/setup/spec-folders.ts";
 import { locateTlc } from "../../../src/tla/setup/tlc.ts";
+import { makeTemporaryFolder } from "../../temporary.ts";
 import { exploreEachWay } from "./each-way.ts";
 
 /** The result of exploring a model, in terms that TLC and the engine share. */
@@ -95,12 +95,8 @@ export function summary(exploration: Exploration): Explored {
 
 /** The same by TLC, with one worker. */
 export async function exploredByTlc(model: Model): Promise<Explored> {
-  const folder = await mkdtemp(join(tmpdir(), "lockstep-explored-"));
-  try {
-    return parseTlc(await runTlc(model, folder));
-  } finally {
-    await rm(folder, { recursive: true, force: true });
-  }
+  const folder = makeTemporaryFolder("lockstep-explored-");
+  return parseTlc(await runTlc(model, folder));
 }
 
 async function runTlc(model: Model, folder: string): Promise<string> {

@@ -1,10 +1,10 @@
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { RefusedError } from "../../../src/tla/engine/errors.ts";
 import { explore } from "../../../src/tla/engine/search.ts";
 import { sampled } from "../../sample.ts";
+import { makeTemporaryFolder } from "../../temporary.ts";
 import { compiled } from "./explored.ts";
 
 const HEAD = "EXTENDS Integers, TLC, FiniteSets\nVARIABLE x\nvars == <<x>>\nInit == x = 0\n";
@@ -14,16 +14,12 @@ async function outcomeOf(
   definitions: string,
   configuration = "INIT Init\nNEXT Next\nINVARIANT Inv",
 ) {
-  const folder = await mkdtemp(join(tmpdir(), "lockstep-unsupported-"));
-  try {
-    const module = join(folder, "Unsupported.tla");
-    const cfg = join(folder, "Unsupported.cfg");
-    await writeFile(module, `---- MODULE Unsupported ----\n${HEAD}${definitions}\n====\n`);
-    await writeFile(cfg, configuration);
-    return explore(await compiled({ module, configuration: cfg, libraries: [] }));
-  } finally {
-    await rm(folder, { recursive: true, force: true });
-  }
+  const folder = makeTemporaryFolder("lockstep-unsupported-");
+  const module = join(folder, "Unsupported.tla");
+  const cfg = join(folder, "Unsupported.cfg");
+  await writeFile(module, `---- MODULE Unsupported ----\n${HEAD}${definitions}\n====\n`);
+  await writeFile(cfg, configuration);
+  return explore(await compiled({ module, configuration: cfg, libraries: [] }));
 }
 
 /** Why a module of these definitions is rejected, with the name and location. */

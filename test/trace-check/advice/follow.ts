@@ -1,7 +1,7 @@
 /** A user who runs each command that the report prints, and thinks about none. */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { makeTemporaryFolder } from "../../temporary.ts";
 import type { Line } from "../damage/correct-runs.ts";
 import { check } from "../reports/run-check.ts";
 import { toText } from "./folders.ts";
@@ -19,7 +19,7 @@ export function findNextCommand(report: string): readonly string[] | undefined {
 
 /** How it ends, and after how many printed commands. */
 export async function followAdvice(traces: readonly (readonly Line[])[]) {
-  const home = mkdtempSync(join(tmpdir(), "lockstep-advice-"));
+  const home = makeTemporaryFolder("lockstep-advice-");
   const folder = join(home, "traces");
   mkdirSync(folder);
   for (const [at, lines] of traces.entries())
@@ -27,26 +27,22 @@ export async function followAdvice(traces: readonly (readonly Line[])[]) {
 
   const seen = new Set<string>();
   let words: readonly string[] = [folder];
-  try {
-    for (let commands = 0; ; commands++) {
-      seen.add(`${words}`);
-      const { exitCode, stdout } = await check(...words);
-      const end = (ending: Ending) => ({ ending, commands, stdout });
-      const next = findNextCommand(stdout)?.map((it) =>
-        it === "raft.mapping" ? join(home, it) : it,
-      );
+  for (let commands = 0; ; commands++) {
+    seen.add(`${words}`);
+    const { exitCode, stdout } = await check(...words);
+    const end = (ending: Ending) => ({ ending, commands, stdout });
+    const next = findNextCommand(stdout)?.map((it) =>
+      it === "raft.mapping" ? join(home, it) : it,
+    );
 
-      if (exitCode === 1 && !stdout.startsWith("UNCERTIFIED")) return end("FAILED");
-      if (/^ {2}fill in /m.test(stdout)) return end("line to fill in");
-      if (next === undefined) {
-        if (/nothing to check/i.test(stdout)) return end("empty check");
-        if (exitCode > 1) return end("question");
-        return end(stdout.startsWith("PASSED") ? "PASSED" : "UNCERTIFIED");
-      }
-      if (seen.has(`${next}`) || commands === MAX_COMMANDS) return end("circle");
-      words = next;
+    if (exitCode === 1 && !stdout.startsWith("UNCERTIFIED")) return end("FAILED");
+    if (/^ {2}fill in /m.test(stdout)) return end("line to fill in");
+    if (next === undefined) {
+      if (/nothing to check/i.test(stdout)) return end("empty check");
+      if (exitCode > 1) return end("question");
+      return end(stdout.startsWith("PASSED") ? "PASSED" : "UNCERTIFIED");
     }
-  } finally {
-    rmSync(home, { recursive: true });
+    if (seen.has(`${next}`) || commands === MAX_COMMANDS) return end("circle");
+    words = next;
   }
 }

@@ -1,9 +1,9 @@
 /** Loads a copy of the source in which changes can be switched on. */
-import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
-import { tmpdir } from "node:os";
 import { join, relative, resolve } from "node:path";
 import { build } from "esbuild";
+import { makeTemporaryFolder } from "../../temporary.ts";
 
 export const ROOT = resolve(import.meta.dirname, "../../..");
 
@@ -43,29 +43,25 @@ export async function changedCopy<Exports>(
   modules: readonly string[],
   change: (file: string, text: string) => string,
 ): Promise<Exports> {
-  const folder = mkdtempSync(join(tmpdir(), "lockstep-copy-"));
+  const folder = makeTemporaryFolder("lockstep-copy-");
   const outfile = join(folder, "copy.cjs");
   const load = ({ path }: { path: string }) => {
     const file = relative(ROOT, path).replaceAll("\\", "/");
     if (!file.startsWith("trace-check/")) return undefined;
     return { contents: change(file, readFileSync(path, "utf8")), loader: "ts" as const };
   };
-  try {
-    await build({
-      stdin: {
-        contents: modules.map((file) => `export * from "./${file}";`).join("\n"),
-        resolveDir: ROOT,
-      },
-      bundle: true,
-      platform: "node",
-      outfile,
-      logLevel: "error",
-      plugins: [{ name: "change", setup: (it) => it.onLoad({ filter: /\.ts$/ }, load) }],
-    });
-    return createRequire(import.meta.url)(outfile);
-  } finally {
-    rmSync(folder, { recursive: true });
-  }
+  await build({
+    stdin: {
+      contents: modules.map((file) => `export * from "./${file}";`).join("\n"),
+      resolveDir: ROOT,
+    },
+    bundle: true,
+    platform: "node",
+    outfile,
+    logLevel: "error",
+    plugins: [{ name: "change", setup: (it) => it.onLoad({ filter: /\.ts$/ }, load) }],
+  });
+  return createRequire(import.meta.url)(outfile);
 }
 
 /**
