@@ -55,6 +55,19 @@ test("the text explains each cause once, and --verbose names each red trace", as
   expect(verbose.match(/why not/g)).toHaveLength(3);
 });
 
+test("invalid traces are one cause if the same must be done about them", async () => {
+  const header = `${JSON.stringify(new Script().lines[0])}\n`;
+  const folder = saveFiles({
+    "a.ndjson": `${header}{"server":n1}\n{}\n`,
+    "b.ndjson": `${header}{"server":"n1",,}\n{}\n`,
+    "c.ndjson": `${header}[]\n{}\n`,
+  });
+  const { stdout } = await check(folder, join(folder, "one"), join(folder, "other"));
+  expect(stdout).toMatch(/a\.ndjson:2 \(and 1 more trace\)/);
+  expect(stdout).toMatch(/c\.ndjson:2\n/);
+  expect(stdout).toContain("1 more input with this error");
+});
+
 const withLine = (line: object) => ({ lines: [...new Script().lines, { server: "n1", ...line }] });
 
 test.for([

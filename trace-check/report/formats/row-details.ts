@@ -70,14 +70,19 @@ export function groupRows(result: CheckResult): readonly RowGroup[] {
   );
 }
 
-/** These have no finer kind, so each of their problems is a cause of its own. */
-const CATCH_ALLS = ["ERROR", "NO_VERDICT", "invalidInput", "unexplainedLine"];
+/** These questions have no finer name. What the user must do tells their problems apart. */
+const CATCH_ALLS = ["NO_VERDICT", "invalidInput"];
 
-/** The kind of its first cause. A question about another field is another cause. */
-function classifyRow(row: DetailedRow): string {
-  const [name = ""] = nameCauses(row.causes);
-  if (CATCH_ALLS.includes(name)) return describeCause(row).replace(/\d+/g, "");
-  return `${name} ${row.malformed[0]?.field.replace(/\d+/g, "")}`;
+/**
+ * The kind of its first cause. A question about another field is another cause. Texts are only
+ * compared whole, so their wording decides nothing.
+ */
+function classifyRow({ causes, malformed: [fault] }: DetailedRow): string {
+  const [name = ""] = nameCauses(causes);
+  if (fault === undefined) return name;
+  if (name === "ERROR") return `${name} ${fault.message.replace(fault.file, "")}`;
+  const anyIndex = fault.field.replace(/\d+/g, "");
+  return `${name} ${anyIndex} ${CATCH_ALLS.includes(name) ? fault.remedy : ""}`;
 }
 
 /** Of a question it has the first sentence, because the others have places and details. */
