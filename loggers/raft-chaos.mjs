@@ -19,6 +19,7 @@ import crypto from "node:crypto";
 import { once } from "node:events";
 import { existsSync, readSync, writeFileSync, writeSync } from "node:fs";
 import { syncBuiltinESMExports } from "node:module";
+import { Socket } from "node:net";
 import { dirname, join as joinPath } from "node:path";
 import timers from "node:timers";
 import promisedTimers from "node:timers/promises";
@@ -511,6 +512,7 @@ class VirtualClock {
   #poolWork = new Map();
   #isOwnWait = false;
   #isRejected = false;
+  #hasDoubt = false;
   #undo = new DisposableStack();
 
   constructor() {
@@ -526,6 +528,9 @@ class VirtualClock {
     this.#replaceTimers();
     this.#replaceClocks();
     this.#replaceChance();
+    this.#watchOlder(Worker.prototype, "postMessage", () => true);
+    // The console may be a socket too, but has no port.
+    this.#watchOlder(Socket.prototype, "write", (socket) => socket.remotePort !== undefined);
     syncBuiltinESMExports();
   }
 
@@ -538,6 +543,7 @@ class VirtualClock {
   async play(/** @type {ChaosRun} */ run, /** @type {(run: ChaosRun) => unknown} */ play) {
     [this.#run, this.#now, this.#bits, this.#lastId, this.#timers] = [run, 0, run.seed, 0, []];
     this.#poolWork.clear();
+    this.#hasDoubt = false;
     let isOver = false;
     const playing = (async () => play(run))().finally(() => (isOver = true));
     playing.catch(() => {});
@@ -609,9 +615,28 @@ class VirtualClock {
     if (FILE_REQUEST.test(type) || isOfAddon) this.#requests.set(id, type);
     else if (POOL_WORK.test(type))
       this.#poolWork.set(id, "an async function of node:crypto or node:zlib");
-    else if (type === "Timeout" && !this.#isOwnWait)
-      this.#run._tell("real", `timer\t${locateCall()}`);
+    else if (type === "Timeout" && !this.#isOwnWait) this.#doubt("timer");
     else if (REAL_WORK[type]) this.#reject(REAL_WORK[type], locateCall());
+  }
+
+  /** The hook does not see a worker or a socket that is older than the test. */
+  #watchOlder(
+    /** @type {any} */ prototype,
+    /** @type {string} */ name,
+    /** @type {(it: any) => boolean} */ isReal,
+  ) {
+    const real = prototype[name];
+    const note = (/** @type {unknown} */ it) => isReal(it) && this.#doubt("older");
+    this.#set(prototype, name, function (/** @type {unknown[]} */ ...given) {
+      note(this);
+      return Reflect.apply(real, this, given);
+    });
+  }
+
+  /** The plan names it if the run makes no progress. */
+  #doubt(/** @type {string} */ what) {
+    if (!this.#hasDoubt) this.#run?._tell("real", `${what}\t${locateCall()}`);
+    this.#hasDoubt = true;
   }
 
   #reject(/** @type {string} */ what, /** @type {string} */ where) {
@@ -621,14 +646,24 @@ class VirtualClock {
 
   /** A copy of a replacement may outlive the test. It then calls the original. */
   #replace(/** @type {any} */ owner, /** @type {string} */ name, /** @type {AnyCall} */ virtual) {
-    const [real, before] = [owner[name], Object.getOwnPropertyDescriptor(owner, name)];
+    const real = owner[name];
     const /** @type {AnyCall} */ choose = (...given) =>
         Reflect.apply(this.#run === undefined ? real : virtual, owner, given);
-    Object.defineProperty(owner, name, { value: choose, configurable: true, writable: true });
+    this.#set(owner, name, choose);
+    return choose;
+  }
+
+  /** Sets a property until the test ends. */
+  #set(
+    /** @type {any} */ owner,
+    /** @type {string} */ name,
+    /** @type {(this: unknown, ...given: any[]) => unknown} */ value,
+  ) {
+    const before = Object.getOwnPropertyDescriptor(owner, name);
+    Object.defineProperty(owner, name, { value, configurable: true, writable: true });
     this.#undo.defer(() =>
       before ? Object.defineProperty(owner, name, before) : delete owner[name],
     );
-    return choose;
   }
 
   #replaceTimers() {
@@ -702,13 +737,15 @@ class VirtualClock {
   #replaceClocks() {
     const readDate = this.#replace(Date, "now", () => FIRST_DATE + Math.floor(this.#now));
     const RealDate = Date;
-    globalThis.Date = new Proxy(RealDate, {
+    const VirtualDate = new Proxy(RealDate, {
+      apply: () => String(new RealDate(readDate())),
       construct: (_, given, target) =>
         Reflect.construct(RealDate, given.length > 0 ? given : [readDate()], target),
     });
-    this.#undo.defer(() => {
-      globalThis.Date = RealDate;
-    });
+    this.#set(globalThis, "Date", VirtualDate);
+    this.#set(RealDate.prototype, "constructor", VirtualDate);
+    // Node.js can be built without it.
+    if ("Temporal" in globalThis) this.#replaceTemporal(readDate);
     this.#replace(performance, "now", () => this.#now);
     this.#replace(process, "uptime", () => this.#now / 1000);
     const readNanoseconds = () => Math.floor(this.#now * 1e6);
@@ -718,6 +755,16 @@ class VirtualClock {
       return [Math.floor(passed / 1e9), passed % 1e9];
     });
     Object.assign(hrtime, { bigint });
+  }
+
+  #replaceTemporal(/** @type {() => number} */ readDate) {
+    const { Now, Instant } = Reflect.get(globalThis, "Temporal");
+    const readInstant = () => Instant.fromEpochMilliseconds(readDate());
+    const readZoned = (zone = Now.timeZoneId()) => readInstant().toZonedDateTimeISO(zone);
+    this.#replace(Now, "instant", readInstant);
+    this.#replace(Now, "zonedDateTimeISO", readZoned);
+    for (const part of ["DateTime", "Date", "Time"])
+      this.#replace(Now, `plain${part}ISO`, (zone) => readZoned(zone)[`toPlain${part}`]());
   }
 
   #replaceChance() {

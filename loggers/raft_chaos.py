@@ -53,6 +53,8 @@ _FIRST_DATE = 1_893_456_000
 # A step is blocked when it has outlasted both so many turns of the loop and so many virtual seconds.
 _BLOCKED_TURNS, _BLOCKED_SECONDS = 10_000, 60
 _LONGEST_CALL_OF_THREAD = _SPIN_SECONDS = 0.0001
+# An id of sys.monitoring that no debugger, profiler or tool for coverage has.
+_MONITOR = 4
 _NEEDS_ASYNC = 'virtual=True simulates the clock of asyncio, so play must be `async`. With threads, leave that option out. If your test simulates the time itself, give virtual="own".'
 
 
@@ -473,6 +475,7 @@ class _VirtualLoop(asyncio.SelectorEventLoop):
     def __init__(self, run):
         self.now, self._run, self._threads = 0.0, run, threading.active_count()
         self._step, self._step_began, self._turns = 0, 0.0, 0
+        self._own_thread = threading.current_thread()
         selector = selectors.DefaultSelector()
         self._select, selector.select = selector.select, self._jump
         super().__init__(selector)
@@ -495,6 +498,12 @@ class _VirtualLoop(asyncio.SelectorEventLoop):
 
         self.call_later(_LONGEST_CALL_OF_THREAD * random.random(), call)
         return future
+
+    def call_soon_threadsafe(self, *given, **named):
+        """The count of the threads does not show one that is older than the run."""
+        if (thread := threading.current_thread()) is not self._own_thread:
+            self._run._tell("real", f"the thread {thread.name}", '""')
+        return super().call_soon_threadsafe(*given, **named)
 
     def _jump(self, timeout):
         if self._step != self._run._steps:
@@ -524,12 +533,13 @@ class _VirtualTime(contextlib.ExitStack):
     """The clocks and the chance of this process, for one run after the other."""
 
     def __enter__(self):
-        self._loop = None
+        self._loop = self._real_call = None
         self.callback(random.setstate, random.getstate())
         real_seed, replacements = random.Random.seed, {}
         for name, first in [("monotonic", 0), ("perf_counter", 0), ("time", _FIRST_DATE)]:
             replacements[getattr(time, name)] = lambda first=first: first + self._loop.now
             replacements[getattr(time, f"{name}_ns")] = lambda first=first: int(first * 10**9) + int(self._loop.now * 1e9)
+        self._watch_calls({id(real) for real in [*replacements, time.sleep]})
         replacements[os.urandom] = random.randbytes
         replacements = {id(real): self._choose(real, virtual) for real, virtual in replacements.items()}
         # A module may have its own name for a function, as after `from time import monotonic`.
@@ -548,8 +558,9 @@ class _VirtualTime(contextlib.ExitStack):
 
     def play(self, run, play):
         random.seed(run.seed)
-        self._loop, self._thread = _VirtualLoop(run), threading.current_thread()
+        self._thread, self._loop = threading.current_thread(), _VirtualLoop(run)
         run._needs_loop = self._loop
+        self._tell_real_call()
         try:
             if inspect.isawaitable(playing := play(run)):
                 _run_tasks(playing, run.report, lambda: self._loop)
@@ -558,6 +569,33 @@ class _VirtualTime(contextlib.ExitStack):
         finally:
             self._loop.close()
             self._loop = None
+
+    def _watch_calls(self, clocks):
+        """Finds a call of a clock that cannot be replaced. It looks once at each place in the code."""
+        monitoring = sys.monitoring
+
+        def look(code, offset, function, _):
+            if self._loop is None or threading.current_thread() is not self._thread:
+                return monitoring.DISABLE
+            is_builtin = type(function) is type(time.sleep)
+            if is_builtin and (id(function) in clocks or function.__qualname__ in ("datetime.now", "datetime.utcnow")):
+                frame = sys._getframe(1)
+                is_of_python = frame.f_globals.get("__name__", "").partition(".")[0] in sys.stdlib_module_names
+                if self._real_call is None and not is_of_python:
+                    self._real_call = f"    at {code.co_filename}:{frame.f_lineno}"
+                    self._tell_real_call()
+            return monitoring.DISABLE
+
+        monitoring.use_tool_id(_MONITOR, "raft_chaos")
+        self.callback(monitoring.free_tool_id, _MONITOR)
+        monitoring.register_callback(_MONITOR, monitoring.events.CALL, look)
+        monitoring.set_events(_MONITOR, monitoring.events.CALL)
+        monitoring.restart_events()
+
+    def _tell_real_call(self):
+        """The plan names it if the run makes no progress."""
+        if self._real_call is not None:
+            self._loop._run._tell("real", "clock", json.dumps(self._real_call))
 
     def _choose(self, real, virtual):
         """Other threads, such as those of a test runner, keep the real function."""

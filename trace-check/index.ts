@@ -71,7 +71,7 @@ export {
   shownCall,
 } from "./report/formats/recording.ts";
 export * from "./report/formats/result.ts";
-export { createPathRows } from "./report/formats/rows.ts";
+export { createPathRows, nameCauses, type TraceRow } from "./report/formats/rows.ts";
 export { sarifReport } from "./report/formats/sarif.ts";
 export * from "./report/formats/shiviz.ts";
 export { PLAIN, runLines, type Style, verdictLine } from "./report/formats/summary.ts";

@@ -1,4 +1,5 @@
 /** Has the traces of a test checked in their order, and deletes the green ones. */
+import { basename } from "node:path";
 import type { Recording } from "./recording.ts";
 import type { Run } from "./run.ts";
 import type { Clock } from "./settings.ts";
@@ -27,6 +28,8 @@ export class Checks {
   readonly #keepsTraces: boolean;
   /** For each wave that nobody has waited for: its red seed. */
   readonly #pending: Promise<number | undefined>[] = [];
+  /** The seed of each trace that is not green, by the name of its file. */
+  readonly #seeds = new Map<string, number>();
   /** The green traces of the last wave. They stay for a test that is red because it shows too little. */
   #spare: readonly Recording[] = [];
 
@@ -58,6 +61,11 @@ export class Checks {
     return this.catchUp(0);
   }
 
+  /** Names the trace that the report of all waves explains first. It may be of a wave that played ahead. */
+  explainFirst(file = ""): void {
+    this.redSeed = this.#seeds.get(basename(file)) ?? this.redSeed;
+  }
+
   async #checkWave(runs: readonly Run[], hasProblem: boolean): Promise<number | undefined> {
     const recordings = runs.flatMap(({ recording }) => recording ?? []);
     if (recordings.length === 0 || this.check === undefined) return undefined;
@@ -66,6 +74,9 @@ export class Checks {
     for (const recording of this.#spare) recording.remove();
     const mayRemove = !this.#keepsTraces && !hasProblem;
     this.#spare = mayRemove ? recordings.filter(({ file }) => green.includes(file)) : [];
+    for (const { recording, seed } of runs)
+      if (recording && !green.includes(recording.file))
+        this.#seeds.set(basename(recording.file), seed);
     return runs.find(({ recording }) => recording?.file === red)?.seed;
   }
 }

@@ -26,6 +26,19 @@ export const QUESTIONS: Readonly<Record<string, Question>> = {
   state: () => 1,
 };
 
+/** Real things that a run in virtual time may use without harm, as for a log or in its runner. */
+const DOUBTS = new Map<string | undefined, string>([
+  [
+    "timer",
+    "has set a real timer in virtual time. Call setTimeout by its name when you need it, and keep no copy from before the test. Or leave out the option virtual.",
+  ],
+  [
+    "clock",
+    "has used the machine's clock in virtual time. Call time.time or time.monotonic by its name, and wait with asyncio.sleep. Or leave out the option virtual.",
+  ],
+  ["older", `has written to a socket or a worker from before the test. ${ADVICE_ON_REAL_WORK}`],
+]);
+
 /** None has a reply. */
 export const NOTICES: Readonly<Record<string, Notice>> = {
   log: (run, fields) => void run.log(fields.join("\t"), false),
@@ -33,8 +46,10 @@ export const NOTICES: Readonly<Record<string, Notice>> = {
   error: (run, fields) => run.fail(`had an error:\n${readError(fields)}`),
   real(run, [what, ...fields]) {
     const where = readError(fields);
-    if (what === "timer") run.realTimer ??= where;
-    else run.fail(`${MISTAKE} It uses ${what}. ${ADVICE_ON_REAL_WORK}\n${where}`);
+    const doubt = DOUBTS.get(what);
+    if (doubt === undefined)
+      run.fail(`${MISTAKE} It uses ${what}. ${ADVICE_ON_REAL_WORK}\n${where}`);
+    else run.doubt ??= `${doubt}\n${where}`;
   },
   blocked(run) {
     const where =

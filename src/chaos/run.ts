@@ -37,8 +37,8 @@ export class Run {
   step: Step | undefined;
   hasTakenAll = false;
   usesStorage = false;
-  /** Where the test has set a real timer in virtual time. Its runner may do that too, and no harm. */
-  realTimer: string | undefined;
+  /** Something real that the test has used in virtual time. It may explain a lack of progress. */
+  doubt: string | undefined;
   /** How many requests of each kind have succeeded. */
   readonly answers = { propose: 0, read: 0, inspect: 0 };
   readonly #reader: LineReader;
@@ -79,7 +79,7 @@ export class Run {
     this.hasTakenAll = step === undefined;
     if (step === undefined || this.plan.setback !== undefined) {
       this.#requireCuts();
-      this.#requireVirtualTimers();
+      this.#requireNoDoubt();
     }
     this.#logStall();
     if (step?.server === undefined) return step;
@@ -201,9 +201,11 @@ export class Run {
     this.problem ??= `${MISTAKE} Messages have arrived over cut links. Deliver only what run.arrivals returns.`;
   }
 
-  #requireVirtualTimers(): void {
-    if (this.plan.hasRecovered || this.realTimer === undefined) return;
-    this.problem ??= `${MISTAKE} It has made no progress, and has set a real timer in virtual time. ${ADVICE_ON_TIMERS}\n${this.realTimer}`;
+  /** A starved run accuses nobody, so it needs no excuse. */
+  #requireNoDoubt(): void {
+    const { hasRecovered, setback } = this.plan;
+    if (hasRecovered || setback === STARVED || this.doubt === undefined) return;
+    this.problem ??= `${MISTAKE} It has made no progress, and ${this.doubt}`;
   }
 
   #logStall(): void {
@@ -223,9 +225,6 @@ export class Run {
 
 /** It follows "The run with seed 7". */
 export const MISTAKE = "has a mistake in its test.";
-
-const ADVICE_ON_TIMERS =
-  "Call setTimeout by its name when you need it, and keep no copy from before the test. Or leave out the option virtual.";
 
 /** What to do about work that a simulated clock cannot wait for. */
 export const ADVICE_ON_REAL_WORK =

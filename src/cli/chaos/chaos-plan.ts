@@ -118,6 +118,7 @@ async function serveTest(settings: Settings, lines: ClientLines, io: CommandIo):
     const waves = new Waves(options, { ...check, thread });
     test.checks.check = (files) => waves.check(files);
     await serveClient(test, lines, reply, stepSeconds).finally(() => test.end());
+    test.checks.explainFirst(waves.findFirstRed());
     return waves.combine();
   });
 

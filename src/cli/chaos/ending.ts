@@ -21,7 +21,9 @@ export function describeEnding(
   // A red trace ends the test early, so it explains any lack of runs.
   const isExplained = redSeed !== undefined && totals.usesNetwork;
   const lack = isExplained ? undefined : isOver ? totals.findLack(settings) : CLIENT_LEFT;
-  const reason = problem?.text ?? lack;
+  // Among other traces, `check` accepts one with nothing to check. But that run has ended the test.
+  const silence = isAccepted && redSeed !== undefined ? describeSilence(redSeed) : undefined;
+  const reason = problem?.text ?? lack ?? silence;
   if (isAccepted && reason === undefined) {
     const notes = totals.listNotes(settings).map((note) => `chaos: ${note}\n`);
     return { isGreen: true, before: "", after: notes.join("") };
@@ -35,4 +37,8 @@ export function describeEnding(
     before: `The chaos test failed.\n${reason === undefined ? "" : `${reason.trimEnd()}\nThe check of its traces says:\n`}`,
     after: `\nThe traces and their steps are in ${folder}\n${range === undefined ? "" : again}`,
   };
+}
+
+function describeSilence(seed: number): string {
+  return `The run with seed ${seed} has logged no message about votes or logs. Either no server campaigned, or the test does not log each message.`;
 }

@@ -51,7 +51,7 @@ const OTHER_SOURCES: Record<Language, readonly Edit[]> = {
     [
       JS_TEST,
       "to, id: ++calls",
-      "to, id: [++calls, +new Date(), performance.now(), process.hrtime.bigint(), crypto.randomUUID()].join()",
+      "to, id: [++calls, +new Date(), Date(), Temporal.Now.instant(), Temporal.Now.plainTimeISO(), performance.now(), process.hrtime.bigint(), crypto.randomUUID()].join()",
     ],
   ],
 };
@@ -77,8 +77,10 @@ describe.for(["python", "javascript"] as const)("in %s", (language) => {
     expect(output).toContain("a seed gives the same run again");
     const trace = `seed-${seed}.ndjson`;
     const kept = readKept(folder);
-    const earlier = Object.keys(kept).filter((name) => Number(/\d+/.exec(name)) < Number(seed));
-    expect(earlier).toEqual([]);
+    const [, all, passed = 0] = /FAILED: (\d+) traces?,(?:.* (\d+) passed)?/.exec(output) ?? [];
+    // The last run stays, even if it is green.
+    expect(Object.keys(kept).length / 2).toBeLessThanOrEqual(Number(all) - Number(passed) + 1);
+    expect(output).toMatch(new RegExp(`where .*/${trace}:`));
 
     const alone = play(language, seed, edits);
     expect(alone.status).toBe(1);
@@ -135,6 +137,38 @@ const REJECTED: readonly (readonly [string, Language, readonly Edit[], RegExp])[
     /It uses a socket/,
   ],
   [
+    "a thread from before the test",
+    "python",
+    [
+      [
+        PY_TEST,
+        "async def play",
+        "import concurrent.futures\npool = concurrent.futures.ThreadPoolExecutor(1, 'old')\npool.submit(int).result()\nasync def play",
+      ],
+      [
+        PY_TEST,
+        "    servers = {}",
+        "    gate = __import__('threading').Event()\n    late = asyncio.wrap_future(pool.submit(gate.wait))\n    gate.set()\n    await late\n    servers = {}",
+      ],
+    ],
+    /It uses the thread old_0\./,
+  ],
+  [
+    "time.sleep",
+    "python",
+    [[PY_TEST, "await asyncio.sleep(ELECTION_TIMEOUT / 10)", "__import__('time').sleep(0)"]],
+    /has used the machine's clock in virtual time.*test_chaos\.py:\d+/s,
+  ],
+  [
+    "a timeout by datetime.now",
+    "python",
+    [
+      [PY_RAFT, "MAX_ENTRIES = 3", "MAX_ENTRIES = 3\nfrom datetime import datetime"],
+      [PY_RAFT, "asyncio.timeout_at(self.deadline)", "asyncio.timeout(datetime.now().timestamp())"],
+    ],
+    /has used the machine's clock in virtual time.*small_raft\.py:\d+/s,
+  ],
+  [
     "a play that is not async",
     "python",
     [[PY_TEST, "chaos_test(play,", "chaos_test(lambda run: list(run.steps()),"]],
@@ -168,6 +202,17 @@ const REJECTED: readonly (readonly [string, Language, readonly Edit[], RegExp])[
     /It uses an async function of node:crypto or node:zlib/,
   ],
   [
+    "a worker from before the test",
+    "javascript",
+    [
+      importInRaft(
+        'import { Worker } from "node:worker_threads";\nconst older = new Worker("", { eval: true });',
+      ),
+      [JS_RAFT, "    this.#resetTimer();\n  }", "    older.postMessage(me);\n  }"],
+    ],
+    /has written to a socket or a worker from before the test.*small-raft\.mjs:\d+/s,
+  ],
+  [
     "a copy of the real setTimeout",
     "javascript",
     [
@@ -188,6 +233,48 @@ test.for(REJECTED)("%s in %s is red, and no server is accused", ([, language, ed
   const { status, output } = play(language, "1", edits);
   expect([status, output]).toEqual([1, expect.stringMatching(reason)]);
   expect(output).not.toContain("FAILED");
+});
+
+test("a Raft that reads the machine's clock only for its log is green", () => {
+  const { status, output } = play("python", "1", [
+    [PY_RAFT, '"to": peer,', '"to": peer, "note": str(__import__("datetime").datetime.now()),'],
+  ]);
+  expect(status, output).toBe(0);
+});
+
+test("a Raft that is silent in one run is red, although the other runs are green", () => {
+  const { status, output } = play("javascript", "1-2", [
+    [
+      JS_RAFT,
+      "    this.#resetTimer();\n  }",
+      "    if (servers.length === 3) this.#resetTimer();\n  }",
+    ],
+  ]);
+  expect([status, output]).toEqual([1, expect.stringContaining("seed 2 has logged no message")]);
+});
+
+describe("with a doubtful vote in seed 1, and an early commit in seed 3", () => {
+  const edits: readonly Edit[] = [
+    [JS_RAFT, "&& isFree", "&& (isFree || this.peers.length === 2)"],
+    [JS_RAFT, "= all[this.majority - 1]", "= all[this.peers.length === 4 ? 0 : this.majority - 1]"],
+  ];
+
+  test("the seed to repeat is that of the trace which the report explains first", () => {
+    const { output } = play("javascript", "1-3", edits);
+    expect(output).toMatch(/where .*seed-3\.ndjson.*seed-1\.ndjson.*LOCKSTEP_SEEDS=3 /s);
+  });
+
+  test("an allowed trace stays, because the red report names it", () => {
+    const allow: Edit = [
+      JS_TEST,
+      "virtual: true",
+      'virtual: true, check: ["--allow", "voteForRival"]',
+    ];
+    const { folder, output } = play("javascript", "1-3", [...edits, allow]);
+    expect(output).toContain("seed-1.ndjson");
+    const traces = Object.keys(readKept(folder)).filter((name) => name.endsWith(".ndjson"));
+    expect(traces.sort()).toEqual(["seed-1.ndjson", "seed-3.ndjson"]);
+  });
 });
 
 test("a stall is found on a clock that the test simulates itself", () => {
