@@ -5,10 +5,18 @@ import type { Kernel } from "../kernel/verify.ts";
 
 const MOVES_BETWEEN_CHECKS = 64;
 
+/** Most lines have one move, and a look at the heap for each would cost 2 % of a check. */
+let movesSinceCheck = 0;
+
 /** Gives moves to the kernel, and looks at the heap between them. @throws HeapFullError */
 export function takeWithinHeap(kernel: Kernel, moves: readonly Move[]): void {
   for (let first = 0; first < moves.length; first += MOVES_BETWEEN_CHECKS) {
-    requireHeap();
-    kernel.take(moves.slice(first, first + MOVES_BETWEEN_CHECKS));
+    const next = moves.slice(first, first + MOVES_BETWEEN_CHECKS);
+    movesSinceCheck += next.length;
+    if (movesSinceCheck > MOVES_BETWEEN_CHECKS) {
+      movesSinceCheck = next.length;
+      requireHeap();
+    }
+    kernel.take(next);
   }
 }
