@@ -17,11 +17,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.ConcurrentModificationException;
 import java.util.Date;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,8 +37,8 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -86,9 +88,14 @@ public final class RaftTrace implements AutoCloseable {
   private static final int BY_IDENTITY = 200;
   private static final int BY_VALUE = "1".equals(System.getenv("LOCKSTEP_WHOLE_LOG")) ? Integer.MAX_VALUE : 8;
 
+  /** How deeply a value may be nested. */
+  private static final int DEEPEST = 100;
+
   private static final boolean IGNORES_TYPES = "ignore".equals(System.getenv("LOCKSTEP_TYPES"));
 
   private static final Pattern SERVER_OF_LINE = Pattern.compile("\"server\":\"((?:[^\"\\\\]++|\\\\.)*+)\",");
+
+  private static final Pattern ID = Pattern.compile("(?i)_*id");
 
   private final FileOutputStream file;
   private final File path;
@@ -445,7 +452,7 @@ public final class RaftTrace implements AutoCloseable {
   }
 
   private static Map<String, Object> withId(Map<String, Object> fields, Object id) {
-    fields.keySet().removeIf(name -> name.matches("(?i)_*id"));
+    fields.keySet().removeIf(ID.asMatchPredicate());
     fields.put("id", id);
     return fields;
   }
@@ -515,7 +522,7 @@ public final class RaftTrace implements AutoCloseable {
       clients.lists.forEach((list, items) -> line.put(list, new Json(inField(list, () -> json(items)))));
       line.put("state", stateOf(name, state, cameIn));
       // Last, because the log shows which classes are commands.
-      if (applied != null) line.put("applied", new Json(inField("applied", () -> list(items(applied, 0, this::applied)))));
+      if (applied != null) line.put("applied", new Json(inField("applied", () -> written(out -> list(out, applied, 0, this::applied)))));
       write(line);
     } catch (NotWhole error) {
       throw refused(name, error);
@@ -767,12 +774,12 @@ public final class RaftTrace implements AutoCloseable {
 
       /** As {@link Wire#applied}. */
       public boolean applied(long index, Object command) {
-        return log("applied", () -> "{\"index\":" + index + ",\"command\":" + trace.command(command, 0) + "}");
+        return log("applied", () -> "{\"index\":" + index + ",\"command\":" + trace.commandText(command, 0) + "}");
       }
 
       /** As {@link Wire#digest}. */
       public boolean digest(long index, String digest) {
-        return log("applied", () -> "{\"index\":" + index + ",\"stateDigest\":" + trace.command(digest, 0) + "}");
+        return log("applied", () -> "{\"index\":" + index + ",\"stateDigest\":" + trace.commandText(digest, 0) + "}");
       }
 
       private boolean log(String field, Supplier<String> json) {
@@ -919,7 +926,7 @@ public final class RaftTrace implements AutoCloseable {
           if (text.equals(known) || !counts.test(position, other)) continue;
         }
         entries.set(position, text);
-        return new Json("[" + (first + position) + "," + list(entries.subList(position, entries.size())) + "]");
+        return new Json("[" + (first + position) + ",[" + String.join(",", entries.subList(position, entries.size())) + "]]");
       }
       return null;
     }
@@ -936,16 +943,20 @@ public final class RaftTrace implements AutoCloseable {
     /** False if the entry was not committed, and one of another term has replaced it, as a follower may do. */
     private boolean isOverwritten(int position, Object entry) {
       if (first + position <= committed || !hasFields(entry)) return true;
-      Map<String, String> fields = entryFields(unwrapped(entry), 0, true);
+      Map<String, String> fields = textsOf(unwrapped(entry));
       return fields.keySet().stream().allMatch(name -> !plainName(name).equals("term") || had(position, name, fields.get(name)));
     }
 
     /** Whether an entry has only lost its content, as when a compaction frees its memory. */
     private boolean isCleared(int position, Object entry) {
       if (!hasFields(entry)) return ZEROS.contains(textOf(entry, position));
-      Map<String, String> fields = entryFields(unwrapped(entry), 0, true);
+      Map<String, String> fields = textsOf(unwrapped(entry));
       fields.keySet().removeIf(name -> Set.of("term", "index").contains(plainName(name)));
       return fields.keySet().stream().allMatch(name -> ZEROS.contains(fields.get(name)) || had(position, name, fields.get(name)));
+    }
+
+    private Map<String, String> textsOf(Object entry) {
+      return entryFields(new StringBuilder(), entry, Fields.of(entry), 0, true).texts();
     }
 
     private boolean had(int position, String name, String value) {
@@ -954,7 +965,7 @@ public final class RaftTrace implements AutoCloseable {
     }
 
     private String textOf(Object entry, int position) {
-      return inField("log." + (first + position), () -> entry(entry, 0, true));
+      return inField("log." + (first + position), () -> written(out -> entry(out, entry, 0, true)));
     }
 
     private List<Integer> suspects(int count, Map<String, Object> received) {
@@ -1042,19 +1053,19 @@ public final class RaftTrace implements AutoCloseable {
       boolean isFiner = value.getClass().getName().equals("java.sql.Timestamp") && date.toInstant().getNano() % 1_000_000 != 0;
       return isFiner ? date.toInstant() : (Object) date.getTime();
     }
+    if (value == null || !(value instanceof ByteBuffer || value.getClass().isArray())) return value;
     List<Object> items = new ArrayList<>();
     if (value instanceof ByteBuffer buffer) {
       // From 0, because a state machine that reads the command moves the position.
       for (int i = 0; i < buffer.limit(); i++) items.add(buffer.get(i));
-    } else if (value != null && value.getClass().isArray()) {
+    } else {
       for (int i = 0; i < Array.getLength(value); i++) items.add(Array.get(value, i));
-    } else return value;
+    }
     return items;
   }
 
   private static boolean isText(Object value) {
-    return value instanceof CharSequence || value instanceof Character || value instanceof UUID
-        || value instanceof Path || value instanceof URI || value.getClass().getName().startsWith("java.time.");
+    return PLANS.get(value.getClass()).isText;
   }
 
   /** A field such as lastEntry has only the position of an entry. */
@@ -1078,81 +1089,263 @@ public final class RaftTrace implements AutoCloseable {
         }
       };
 
+  /** What is the same for all objects of a class. Reflection is too slow to ask it for each object. */
+  private static final class Plan {
+    final boolean isText;
+    final boolean isJsonTree;
+    final boolean hasFields;
+    final boolean isProtobuf;
+    /** Whether the class is the program's own, and so a part of a command. */
+    final boolean isOwn;
+    final Class<?> type;
+    /** The name of the class as JSON. */
+    final String name;
+    /** The fields of its objects, with a Field as each value. Null before the first object is read. */
+    volatile Fields declared;
+
+    Plan(Class<?> of) {
+      isText = isAny(of, CharSequence.class, Character.class, UUID.class, Path.class, URI.class) || of.getName().startsWith("java.time.");
+      isJsonTree = Iterable.class.isAssignableFrom(of) && isJsonNode(of);
+      hasFields = !(isText || isAny(of, Boolean.class, Number.class, Json.class, Enum.class, Iterable.class)
+          || PROTOBUF_TYPES.get(of).contains("EnumValueDescriptor"));
+      isProtobuf = PROTOBUF_TYPES.get(of).contains("MessageOrBuilder");
+      // A constant with a body has a class of its own.
+      type = Enum.class.isAssignableFrom(of) && !of.isEnum() ? of.getSuperclass() : of;
+      isOwn = !IGNORES_TYPES && !IS_OF_LIBRARY.get(type) && !type.isAnonymousClass() && !type.isSynthetic();
+      name = text(type.getName());
+    }
+
+    private static boolean isAny(Class<?> type, Class<?>... others) {
+      return Arrays.stream(others).anyMatch(other -> other.isAssignableFrom(type));
+    }
+
+    private static boolean isJsonNode(Class<?> type) {
+      return type != null && (type.getName().endsWith("jackson.databind.JsonNode") || isJsonNode(type.getSuperclass()));
+    }
+  }
+
+  private static final ClassValue<Plan> PLANS =
+      new ClassValue<>() {
+        @Override
+        protected Plan computeValue(Class<?> type) {
+          return new Plan(type);
+        }
+      };
+
+  /** The fields of an object, or the entries of a map, in the order of their names. The keys are their plain names. */
+  private record Fields(String[] names, String[] keys, Object[] values) {
+    static Fields of(Object value) {
+      if (value instanceof Map) return ofSorted(fieldsOf(value, true));
+      Plan plan = PLANS.get(value.getClass());
+      if (plan.isProtobuf) return ofSorted(protobufFields(value));
+      if (plan.declared == null) {
+        requireReadable(value, true);
+        plan.declared = ofSorted(fieldsToRead(value, true, false));
+      }
+      Fields declared = plan.declared;
+      Object[] values = new Object[declared.size()];
+      for (int at = 0; at < values.length; at++) values[at] = read((Field) declared.values[at], value);
+      return new Fields(declared.names, declared.keys, values);
+    }
+
+    static Fields ofSorted(Map<String, ?> map) {
+      Fields fields = new Fields(new String[map.size()], new String[map.size()], new Object[map.size()]);
+      int at = 0;
+      for (Map.Entry<String, ?> each : map.entrySet()) {
+        fields.names[at] = each.getKey();
+        fields.keys[at] = plainName(each.getKey());
+        fields.values[at++] = each.getValue();
+      }
+      return fields;
+    }
+
+    int size() {
+      return names.length;
+    }
+
+    boolean has(String key) {
+      for (String each : keys) if (each.equals(key)) return true;
+      return false;
+    }
+
+    Map<String, Object> toMap() {
+      Map<String, Object> map = new TreeMap<>();
+      for (int at = 0; at < size(); at++) map.put(names[at], values[at]);
+      return map;
+    }
+  }
+
+  /** Writes an object with its fields in the order of their names. The last field of a name counts. */
+  private static final class Members {
+    final StringBuilder out;
+    private final int start;
+    private String[] names = new String[4];
+    /** Where each field begins in `out`. */
+    private int[] starts = new int[4];
+    private int count;
+    private boolean isSorted = true;
+
+    Members(StringBuilder out) {
+      this.out = out.append('{');
+      start = out.length();
+    }
+
+    /** Begins a field. Its value comes next. */
+    StringBuilder add(String name) {
+      if (count == names.length) {
+        names = Arrays.copyOf(names, 2 * count);
+        starts = Arrays.copyOf(starts, 2 * count);
+      }
+      if (count > 0) {
+        isSorted &= names[count - 1].compareTo(name) < 0;
+        out.append(',');
+      }
+      names[count] = name;
+      starts[count++] = out.length();
+      return text(out, name).append(':');
+    }
+
+    /** The JSON of each field's value. */
+    Map<String, String> texts() {
+      Map<String, String> texts = wholeFields();
+      texts.replaceAll((name, field) -> field.substring(text(name).length() + 1));
+      return texts;
+    }
+
+    StringBuilder end() {
+      if (!isSorted) {
+        Collection<String> fields = wholeFields().values();
+        out.setLength(start);
+        for (String field : fields) (out.length() == start ? out : out.append(',')).append(field);
+      }
+      return out.append('}');
+    }
+
+    private Map<String, String> wholeFields() {
+      Map<String, String> fields = new TreeMap<>();
+      for (int at = 0; at < count; at++) fields.put(names[at], out.substring(starts[at], at + 1 < count ? starts[at + 1] - 1 : out.length()));
+      return fields;
+    }
+  }
+
+  private interface Writer {
+    void write(StringBuilder out, Object value, int depth);
+  }
+
+  private static String written(Consumer<StringBuilder> write) {
+    StringBuilder out = new StringBuilder(256);
+    write.accept(out);
+    return out.toString();
+  }
+
   /** Whether a value is written as its fields. A map's are its entries. */
   private static boolean hasFields(Object wrapped) {
     Object value = unwrapped(wrapped);
-    return !(value == null || value instanceof Boolean || value instanceof Number || value instanceof Json
-        || value instanceof Enum || value instanceof Iterable || isText(value) || isOfProtobuf(value, "EnumValueDescriptor"));
+    return value != null && PLANS.get(value.getClass()).hasFields;
   }
 
   private String json(Object value) {
-    return plain(value, 0);
+    return written(out -> plain(out, value, 0));
+  }
+
+  /** Writes a value of one of the most frequent classes, and says whether it was one. */
+  private static boolean wroteSimple(StringBuilder out, Object value) {
+    if (value instanceof String string) text(out, string);
+    else if (value instanceof Integer number) out.append(number.intValue());
+    else if (value instanceof Long number) out.append(number.longValue());
+    else return false;
+    return true;
   }
 
   /** A value of Raft itself, such as a message, a role or a configuration. Its class does not matter. */
-  private String plain(Object wrapped, int depth) {
+  private void plain(StringBuilder out, Object wrapped, int depth) {
+    if (wroteSimple(out, wrapped)) return;
     Object value = unwrapped(wrapped);
-    if (isJsonTree(value)) return value.toString();
-    if (value instanceof Iterable<?> values && !isText(value)) return list(items(values, depth, this::plain));
-    if (!hasFields(value)) return scalar(value);
-    Map<String, String> fields = new TreeMap<>();
-    fieldsOf(value, true).forEach((name, each) -> fields.put(name, inField(name, () -> plainField(name, each, deeper(value, depth)))));
-    return object(fields);
+    if (isJsonTree(value)) out.append(value);
+    else if (value instanceof Iterable<?> values && !isText(value)) list(out, values, depth, this::plain);
+    else if (!hasFields(value)) out.append(scalar(value));
+    else plainFields(out, value, depth);
   }
 
-  private String plainField(String name, Object value, int depth) {
-    String key = plainName(name);
-    if (key.equals("command")) return command(value, depth);
+  private void plainFields(StringBuilder out, Object value, int depth) {
+    Fields fields = Fields.of(value);
+    Members members = new Members(out);
+    for (int at = 0; at < fields.size(); at++) {
+      try {
+        plainField(members.add(fields.names[at]), fields.keys[at], fields.values[at], deeper(value, depth));
+      } catch (NotWhole error) {
+        throw error.in(fields.names[at]);
+      }
+    }
+    members.end();
+  }
+
+  private void plainField(StringBuilder out, String key, Object value, int depth) {
     Object content = unwrapped(value);
-    if (ONE_ENTRY.matcher(key).matches() && isEntry(content)) return entry(content, depth, false);
-    if (!(content instanceof Iterable) || isJsonTree(content) || isText(content)) return plain(content, depth);
-    // A command has one form, whatever the list of its entry is called.
-    return list(items((Iterable<?>) content, depth,
-        (item, inner) -> key.equals("entries") || isEntry(item) ? entry(item, inner, false) : plain(item, inner)));
+    if (key.equals("command")) command(out, content, depth);
+    else if (key.endsWith("entry") && ONE_ENTRY.matcher(key).matches() && isEntry(content)) entry(out, content, depth, false);
+    else if (!(content instanceof Iterable<?> values) || isJsonTree(content) || isText(content)) plain(out, content, depth);
+    else if (key.equals("entries")) list(out, values, depth, (to, item, inner) -> entry(to, item, inner, false));
+    else list(out, values, depth, this::entryOrPlain);
+  }
+
+  /** A command has one form, whatever the list of its entry is called. */
+  private void entryOrPlain(StringBuilder out, Object item, int depth) {
+    if (isEntry(item)) entry(out, item, depth, false);
+    else plain(out, item, depth);
   }
 
   /** A message has a term too, and may be in the list of an envelope. */
   private static boolean isEntry(Object value) {
     if (!hasFields(value)) return false;
-    Set<String> names = byPlainName(fieldsOf(unwrapped(value), true)).keySet();
-    return names.stream().anyMatch(OF_ENTRIES.asMatchPredicate()) && names.stream().noneMatch(OF_MESSAGES.asMatchPredicate());
+    List<String> keys = List.of(Fields.of(unwrapped(value)).keys);
+    return keys.stream().anyMatch(OF_ENTRIES.asMatchPredicate()) && keys.stream().noneMatch(OF_MESSAGES.asMatchPredicate());
   }
 
   /** An entry of a log or of a message. */
-  private String entry(Object wrapped, int depth, boolean hasTypes) {
+  private void entry(StringBuilder out, Object wrapped, int depth, boolean hasTypes) {
     Object value = unwrapped(wrapped);
-    return hasTerm(value) || value instanceof Map ? object(entryFields(value, depth, hasTypes)) : command(value, depth);
+    Fields fields = value instanceof Map || hasFields(value) ? Fields.of(value) : null;
+    if (fields != null && (fields.has("term") || value instanceof Map)) entryFields(out, value, fields, depth, hasTypes).end();
+    else command(out, value, depth);
   }
 
   private static boolean hasTerm(Object value) {
-    return hasFields(value) && byPlainName(fieldsOf(value, true)).containsKey("term");
+    return hasFields(value) && Fields.of(value).has("term");
   }
 
-  private Map<String, String> entryFields(Object entry, int depth, boolean hasTypes) {
-    Map<String, String> fields = new TreeMap<>();
-    Set<String> content = new HashSet<>();
-    fieldsOf(entry, true).forEach((name, each) -> {
-      String key = plainName(name);
+  private Members entryFields(StringBuilder out, Object entry, Fields fields, int depth, boolean hasTypes) {
+    Members members = new Members(out);
+    boolean hasContent = false;
+    for (int at = 0; at < fields.size(); at++) {
+      String key = fields.keys[at];
+      Object each = fields.values[at];
       boolean isOfRaft = key.equals("term") || key.equals("index") || key.startsWith("conf") && hasVoters(unwrapped(each));
       boolean isKind = each instanceof Enum && (key.endsWith("type") || key.endsWith("kind"));
-      if (!isOfRaft) content.add(key);
-      fields.put(name, inField(name, () -> isOfRaft || isKind ? plain(each, depth + 1) : command(each, depth + 1)));
-    });
+      hasContent |= !isOfRaft;
+      members.add(fields.names[at]);
+      try {
+        if (isOfRaft || isKind) plain(out, each, depth + 1);
+        else command(out, each, depth + 1);
+      } catch (NotWhole error) {
+        throw error.in(fields.names[at]);
+      }
+    }
     // PutEntry(1, "k") and DeleteEntry(1, "k") are different entries. But a message may have other classes than the log.
-    if (entry instanceof Map || isOfProtobuf(entry, "MessageOrBuilder") || content.isEmpty() || content.contains("command")) return fields;
-    if (IGNORES_TYPES) return fields;
-    boolean holdsCommand = content.contains("cmd") || content.contains("data") || content.contains("payload");
-    String type = text(entry.getClass().getName());
-    if (hasOwnSupertype(entry.getClass())) fields.put("class", type);
+    if (!hasContent || fields.has("command") || IGNORES_TYPES || entry instanceof Map) return members;
+    Plan plan = PLANS.get(entry.getClass());
+    if (plan.isProtobuf) return members;
+    boolean holdsCommand = fields.has("cmd") || fields.has("data") || fields.has("payload");
+    if (hasOwnSupertype(entry.getClass())) members.add("class").append(plan.name);
     // The check compares $types only if both entries have them.
-    else if (hasTypes && !holdsCommand) fields.put("$types", object(Map.of("entry", type)));
-    return fields;
+    else if (hasTypes && !holdsCommand) members.add("$types").append("{\"entry\":").append(plan.name).append('}');
+    return members;
   }
 
   private static boolean hasVoters(Object value) {
     if (!hasFields(value)) return false;
-    Map<String, ?> fields = byPlainName(fieldsOf(value, true));
-    return fields.containsKey("voters") || fields.containsKey("votersets");
+    Fields fields = Fields.of(value);
+    return fields.has("voters") || fields.has("votersets");
   }
 
   private static boolean hasOwnSupertype(Class<?> type) {
@@ -1161,74 +1354,102 @@ public final class RaftTrace implements AutoCloseable {
   }
 
   /** An entry, or its command. A command may have a field `term` too. */
-  private String applied(Object wrapped, int depth) {
+  private void applied(StringBuilder out, Object wrapped, int depth) {
     Object value = unwrapped(wrapped);
-    if (!hasTerm(value)) return command(value, depth);
     boolean isMap = value instanceof Map;
-    boolean isCommand = commandsWithTerm.contains(isMap ? Map.class : value.getClass())
-        && !(isMap && byPlainName(fieldsOf(value, true)).containsKey("command"));
-    return isCommand ? command(value, depth) : entry(value, depth, true);
+    boolean isCommand = !hasTerm(value)
+        || commandsWithTerm.contains(isMap ? Map.class : value.getClass()) && !(isMap && Fields.of(value).has("command"));
+    if (isCommand) command(out, value, depth);
+    else entry(out, value, depth, true);
+  }
+
+  private String commandText(Object value, int depth) {
+    return written(out -> command(out, value, depth));
   }
 
   /** A command, or a part of one. Its classes belong to it: Put("k") and Delete("k") are different commands. */
-  private String command(Object wrapped, int depth) {
+  private void command(StringBuilder out, Object wrapped, int depth) {
+    if (depth < DEEPEST && wroteSimple(out, wrapped)) return;
     Object value = unwrapped(wrapped);
-    if (value == null || isJsonTree(value)) return String.valueOf(value);
-    Class<?> type = value instanceof Enum<?> constant ? constant.getDeclaringClass() : value.getClass();
-    boolean isObject = hasFields(value) && !(value instanceof Map);
-    boolean isOwn = !IGNORES_TYPES && !IS_OF_LIBRARY.get(type) && !type.isAnonymousClass() && !type.isSynthetic();
+    Plan plan = value == null ? null : PLANS.get(value.getClass());
+    if (plan == null || plan.isJsonTree) {
+      out.append(value);
+      return;
+    }
     int inner = deeper(value, depth);
-    Map<String, String> fields = new TreeMap<>();
-    if (value instanceof Enum) {
-      if (IGNORES_TYPES || NO_OP.matcher(((Enum<?>) value).name()).matches()) return scalar(value);
-    } else if (isObject || isOwn) {
-      Map<String, Object> own = isObject ? fieldsOf(value, true) : declaredFields(value, true, true);
-      own.forEach((name, each) -> fields.put(key(name, inner), inField(name, () -> command(each, inner))));
-      if (byPlainName(own).containsKey("term")) commandsWithTerm.add(type);
-    }
-    boolean isProtobuf = isOfProtobuf(value, "MessageOrBuilder");
-    String fullName = isProtobuf ? (String) ask(ask(value, "getDescriptorForType"), "getFullName") : type.getName();
-    if (!IGNORES_TYPES) fields.put("class", text(fullName));
-    if (isObject) return object(fields);
-    if (value instanceof Iterable && !isText(value)) {
-      List<String> items = items((Iterable<?>) value, depth, this::command);
-      // It stays a list, so that the check finds the commands of a batch in it.
-      if (isOwn) items.add(object(Map.of("$list", object(fields))));
-      return list(items);
-    }
-    String content = value instanceof Map<?, ?> map ? commandMap(map, inner) : scalar(value);
-    if (!isOwn && !(value instanceof Enum)) return content;
-    fields.put("$value", value instanceof Number number ? text(String.valueOf(number.doubleValue())) : content);
-    return object(fields);
+    if (value instanceof Enum<?> constant && (IGNORES_TYPES || NO_OP.matcher(constant.name()).matches())) out.append(scalar(value));
+    else if (plan.hasFields && !(value instanceof Map)) classAndFields(out, value, plan, Fields.of(value), inner).end();
+    else if (value instanceof Iterable<?> values && !plan.isText) commandList(out, values, plan, depth);
+    else if (plan.isOwn || value instanceof Enum) {
+      Members own = besideContent(out, value, plan, inner);
+      own.add("$value");
+      if (value instanceof Number number) text(out, String.valueOf(number.doubleValue()));
+      else commandContent(out, value, inner);
+      own.end();
+    } else commandContent(out, value, inner);
   }
 
-  private String commandMap(Map<?, ?> map, int depth) {
-    Map<String, String> fields = new TreeMap<>();
+  private Members classAndFields(StringBuilder out, Object value, Plan plan, Fields fields, int depth) {
+    Members members = new Members(out);
+    if (!IGNORES_TYPES) {
+      members.add("class").append(plan.isProtobuf ? text((String) ask(ask(value, "getDescriptorForType"), "getFullName")) : plan.name);
+    }
+    for (int at = 0; at < fields.size(); at++) {
+      try {
+        command(members.add(key(fields.names[at], depth)), fields.values[at], depth);
+      } catch (NotWhole error) {
+        throw error.in(fields.names[at]);
+      }
+    }
+    if (fields.has("term")) commandsWithTerm.add(plan.type);
+    return members;
+  }
+
+  /** The class of an enum, a number, a text or a container, and the fields that it adds. */
+  private Members besideContent(StringBuilder out, Object value, Plan plan, int depth) {
+    Map<String, Object> own = value instanceof Enum ? Map.of() : declaredFields(value, true, true);
+    return classAndFields(out, value, plan, Fields.ofSorted(own), depth);
+  }
+
+  private void commandList(StringBuilder out, Iterable<?> values, Plan plan, int depth) {
+    StringBuilder own = plan.isOwn ? besideContent(new StringBuilder(), values, plan, depth + 1).end() : null;
+    int count = items(out.append('['), values, depth, this::command);
+    // It stays a list, so that the check finds the commands of a batch in it.
+    if (own != null) out.append(count > 0 ? "," : "").append("{\"$list\":").append(own).append('}');
+    out.append(']');
+  }
+
+  private void commandContent(StringBuilder out, Object value, int depth) {
+    if (!(value instanceof Map<?, ?> map)) {
+      out.append(scalar(value));
+      return;
+    }
+    Members members = new Members(out);
+    Set<String> names = new HashSet<>();
     map.forEach((key, each) -> {
       String name = key(key, depth);
       if (plainName(name).equals("term")) commandsWithTerm.add(Map.class);
-      if (fields.put(name, inField(name, () -> command(each, depth))) != null) {
-        throw new NotWhole("Two keys of a map have the text " + name + ". Use keys of one class.", null);
+      try {
+        command(members.add(name), each, depth);
+      } catch (NotWhole error) {
+        throw error.in(name);
       }
+      if (!names.add(name)) throw new NotWhole("Two keys of a map have the text " + name + ". Use keys of one class.", null);
     });
-    return object(fields);
+    members.end();
   }
 
   /** A key of a command's map as text. Names that the logger makes are "class", or begin with one "$". */
   private String key(Object key, int depth) {
     if (key instanceof String name) return name.equals("class") || name.startsWith("$") ? "$$" + name : name;
-    String json = command(key, depth);
+    String json = commandText(key, depth);
     if (json.startsWith("\"")) return key(String.valueOf(unwrapped(key)), depth);
     return json.matches("-?\\d+|true|false") ? json : "$" + json;
   }
 
   /** A tree of Jackson is iterable, but shows neither its names nor its texts that way. Its own text is JSON. */
   private static boolean isJsonTree(Object value) {
-    if (!(value instanceof Iterable)) return false;
-    for (Class<?> type = value.getClass(); type != null; type = type.getSuperclass()) {
-      if (type.getName().endsWith("jackson.databind.JsonNode")) return true;
-    }
-    return false;
+    return value != null && PLANS.get(value.getClass()).isJsonTree;
   }
 
   private static String scalar(Object value) {
@@ -1238,32 +1459,38 @@ public final class RaftTrace implements AutoCloseable {
       // The check would round it.
       boolean isTooFine = value instanceof BigDecimal exact && exact.scale() != 0 && Double.isFinite(near)
           && BigDecimal.valueOf(near).compareTo(exact) != 0;
-      return Double.isFinite(near) && !isTooFine ? value.toString() : object(Map.of("$number", text(value.toString())));
+      return Double.isFinite(near) && !isTooFine ? value.toString() : "{\"$number\":" + text(value.toString()) + "}";
     }
     if (value instanceof Json(String json)) return json;
     if (value instanceof Enum<?> constant) return text(constant.name());
     return text(isText(value) ? value.toString() : (String) ask(value, "getName"));
   }
 
-  private static List<String> items(Iterable<?> values, int depth, BiFunction<Object, Integer, String> write) {
-    List<String> items = new ArrayList<>();
-    for (Object each : values) items.add(inField(String.valueOf(items.size()), () -> write.apply(each, deeper(values, depth))));
-    if (values instanceof Set) items.sort(null);
-    return items;
+  private static void list(StringBuilder out, Iterable<?> values, int depth, Writer writer) {
+    items(out.append('['), values, depth, writer);
+    out.append(']');
   }
 
-  private static String list(List<String> items) {
-    return "[" + String.join(",", items) + "]";
-  }
-
-  private static String object(Map<String, String> fields) {
-    List<String> parts = new ArrayList<>();
-    fields.forEach((name, each) -> parts.add(text(name) + ":" + each));
-    return "{" + String.join(",", parts) + "}";
+  /** Writes the items with commas between them, and gives their number. Those of a set are sorted. */
+  private static int items(StringBuilder out, Iterable<?> values, int depth, Writer writer) {
+    List<String> ofSet = values instanceof Set ? new ArrayList<>() : null;
+    int count = 0;
+    for (Object each : values) {
+      try {
+        int inner = deeper(values, depth);
+        if (ofSet != null) ofSet.add(written(item -> writer.write(item, each, inner)));
+        else writer.write(count == 0 ? out : out.append(','), each, inner);
+      } catch (NotWhole error) {
+        throw error.in(String.valueOf(count));
+      }
+      count++;
+    }
+    if (ofSet != null) out.append(String.join(",", ofSet.stream().sorted().toList()));
+    return count;
   }
 
   private static int deeper(Object value, int depth) {
-    if (depth < 100) return depth + 1;
+    if (depth < DEEPEST) return depth + 1;
     throw new NotWhole("A " + value.getClass().getName() + " contains itself, or is nested too deeply. Make the field transient.", null);
   }
 
@@ -1276,6 +1503,11 @@ public final class RaftTrace implements AutoCloseable {
       super(problem, cause);
     }
 
+    NotWhole in(String name) {
+      path.addFirst(name);
+      return this;
+    }
+
     @Override
     public String getMessage() {
       return (path.isEmpty() ? "" : String.join(".", path.subList(0, Math.min(path.size(), 8))) + ": ") + super.getMessage();
@@ -1286,8 +1518,7 @@ public final class RaftTrace implements AutoCloseable {
     try {
       return write.get();
     } catch (NotWhole error) {
-      error.path.addFirst(name);
-      throw error;
+      throw error.in(name);
     }
   }
 
@@ -1297,24 +1528,33 @@ public final class RaftTrace implements AutoCloseable {
    * @param isWhole false for a server, which may extend a class such as Thread that hides its fields
    */
   private static Map<String, Object> fieldsOf(Object value, boolean isWhole) {
-    Map<String, Object> fields = new TreeMap<>();
     if (value instanceof Map<?, ?> map) {
+      Map<String, Object> fields = new TreeMap<>();
       map.forEach((name, each) -> fields.put(String.valueOf(name), each));
       if (fields.size() < map.size()) throw notWhole(value, null);
       return fields;
     }
-    if (isOfProtobuf(value, "MessageOrBuilder")) return protobufFields(value);
-    // Its lite runtime has no schemas, and its fields hold caches that change.
-    if (isOfProtobuf(value, "MessageLiteOrBuilder")) throw notWhole(value, null);
-    if (isWhole && (value.getClass().isSynthetic() || value.getClass().getName().startsWith("java."))) {
-      throw notWhole(value, null);
-    }
-    return declaredFields(value, isWhole, false);
+    if (isWhole || PLANS.get(value.getClass()).isProtobuf) return Fields.of(value).toMap();
+    requireReadable(value, false);
+    return declaredFields(value, false, false);
+  }
+
+  private static void requireReadable(Object value, boolean isWhole) {
+    Class<?> type = value.getClass();
+    // The lite runtime of protobuf has no schemas, and its fields hold caches that change.
+    boolean isLite = PROTOBUF_TYPES.get(type).contains("MessageLiteOrBuilder");
+    if (isLite || isWhole && (type.isSynthetic() || type.getName().startsWith("java."))) throw notWhole(value, null);
+  }
+
+  private static Map<String, Object> declaredFields(Object value, boolean isWhole, boolean isContainer) {
+    Map<String, Object> fields = new TreeMap<>();
+    fieldsToRead(value, isWhole, isContainer).forEach((name, field) -> fields.put(name, read(field, value)));
+    return fields;
   }
 
   /** @param isContainer whether the value extends a container of a library, whose fields are only its content */
-  private static Map<String, Object> declaredFields(Object value, boolean isWhole, boolean isContainer) {
-    Map<String, Object> fields = new TreeMap<>();
+  private static Map<String, Field> fieldsToRead(Object value, boolean isWhole, boolean isContainer) {
+    Map<String, Field> fields = new TreeMap<>();
     for (Class<?> type = value.getClass(); type != Object.class; type = type.getSuperclass()) {
       if (isContainer && IS_OF_LIBRARY.get(type)) break;
       for (Field field : type.getDeclaredFields()) {
@@ -1327,13 +1567,21 @@ public final class RaftTrace implements AutoCloseable {
           // In a container, a bare Object is a lock.
           if (isContainer && field.get(value) != null && field.get(value).getClass() == Object.class) continue;
           boolean isShadowed = fields.containsKey(field.getName());
-          fields.put(isShadowed ? type.getName() + "." + field.getName() : field.getName(), field.get(value));
+          fields.put(isShadowed ? type.getName() + "." + field.getName() : field.getName(), field);
         } catch (IllegalAccessException | RuntimeException hidden) {
           if (isWhole) throw notWhole(value, hidden);
         }
       }
     }
     return fields;
+  }
+
+  private static Object read(Field field, Object value) {
+    try {
+      return field.get(value);
+    } catch (IllegalAccessException hidden) {
+      throw notWhole(value, hidden);
+    }
   }
 
   /** The names of all classes and interfaces of protobuf that a class has, also of a copy in another package. */
@@ -1348,10 +1596,6 @@ public final class RaftTrace implements AutoCloseable {
           return names;
         }
       };
-
-  private static boolean isOfProtobuf(Object value, String type) {
-    return PROTOBUF_TYPES.get(value.getClass()).contains(type);
-  }
 
   /** The fields of its schema, zeros too. Left out is only a field that can tell that it is not set. */
   private static Map<String, Object> protobufFields(Object message) {
@@ -1390,6 +1634,9 @@ public final class RaftTrace implements AutoCloseable {
   }
 
   private static String plainName(String name) {
+    int same = 0;
+    while (same < name.length() && name.charAt(same) >= 'a' && name.charAt(same) <= 'z') same++;
+    if (same == name.length()) return name;
     StringBuilder plain = new StringBuilder();
     for (char letter : name.toCharArray()) {
       if (letter < 128 && Character.isLetter(letter)) plain.append(Character.toLowerCase(letter));
@@ -1398,13 +1645,20 @@ public final class RaftTrace implements AutoCloseable {
   }
 
   private static String text(String value) {
-    StringBuilder json = new StringBuilder("\"");
-    for (char letter : value.toCharArray()) {
-      if (letter == '"' || letter == '\\') json.append('\\').append(letter);
-      else if (letter < ' ' || Character.isSurrogate(letter)) json.append(String.format("\\u%04x", (int) letter));
-      else json.append(letter);
+    return text(new StringBuilder(), value).toString();
+  }
+
+  private static StringBuilder text(StringBuilder out, String value) {
+    out.append('"');
+    int copied = 0;
+    for (int at = 0; at < value.length(); at++) {
+      char letter = value.charAt(at);
+      boolean isCode = letter < ' ' || Character.isSurrogate(letter);
+      if (!isCode && letter != '"' && letter != '\\') continue;
+      out.append(value, copied, at).append('\\').append(isCode ? "u" + HexFormat.of().toHexDigits(letter) : letter);
+      copied = at + 1;
     }
-    return json.append('"').toString();
+    return (copied == 0 ? out.append(value) : out.append(value, copied, value.length())).append('"');
   }
 
   /** What is in the file, without a last line that a killed process did not finish: that is removed. */

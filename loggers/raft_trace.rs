@@ -937,11 +937,18 @@ fn command_json(command: &Option<String>) -> String {
 }
 
 pub(crate) fn list(items: impl Iterator<Item = String>) -> String {
-    format!("[{}]", items.collect::<Vec<_>>().join(","))
+    let mut json = String::from("[");
+    for (position, item) in items.enumerate() {
+        json.extend([if position > 0 { "," } else { "" }, &item]);
+    }
+    json + "]"
 }
 
 /// A string as JSON has it.
 pub(crate) fn text(value: &str) -> String {
+    if !value.bytes().any(|byte| byte < 32 || byte == b'"' || byte == b'\\') {
+        return ["\"", value, "\""].concat();
+    }
     let mut json = String::from("\"");
     for letter in value.chars() {
         match letter {

@@ -69,10 +69,18 @@ type Message struct {
 }
 
 // From is a message that came from a peer.
-func From(peer, content interface{}) Message { return Message{"from", fmt.Sprint(peer), content, nil} }
+func From(peer, content interface{}) Message { return Message{"from", textOf(peer), content, nil} }
 
 // To is a message for a peer.
-func To(peer, content interface{}) Message { return Message{"to", fmt.Sprint(peer), content, nil} }
+func To(peer, content interface{}) Message { return Message{"to", textOf(peer), content, nil} }
+
+// textOf is fmt.Sprint, which is slow for a string.
+func textOf(value interface{}) string {
+	if text, isText := value.(string); isText {
+		return text
+	}
+	return fmt.Sprint(value)
+}
 
 // WithID gives a request an id, or a reply the id of its request.
 func (m Message) WithID(id interface{}) Message {
@@ -138,6 +146,7 @@ func Open(path string, servers []string, execution string, more ...Header) (*Tra
 	trace := &Trace{file: file, servers: servers, logs: map[string]*loggedLog{}, restarted: map[string]bool{}}
 	trace.leftOut, trace.ends = map[string]bool{}, map[string]map[string]interface{}{}
 	trace.encoder = encoder{typesByName: map[string][]reflect.Type{}, commandTypes: map[reflect.Type]bool{}}
+	trace.encoder.fullNames = map[reflect.Type]interface{}{}
 	trace.encoder.ignoresTypes = os.Getenv("LOCKSTEP_TYPES") == "ignore"
 	header := map[string]interface{}{"format": "lockstep-raft-handlers", "version": 1, "servers": servers}
 	if execution != "" {
@@ -440,7 +449,6 @@ func OpenWire(path string, servers []string, execution string, more ...Header) (
 	if err != nil {
 		return nil, err
 	}
-	trace.encoder.sentEntries = map[interface{}]json.RawMessage{}
 	out := func(_, _ string, line []byte) error {
 		_, err := trace.file.Write(line)
 		return err
@@ -533,7 +541,7 @@ func (w *WireTrace) log(server interface{}, event string, encode func() (interfa
 	life, isLife := server.(Life)
 	name := life.server
 	if !isLife {
-		name = fmt.Sprint(server)
+		name = textOf(server)
 	}
 	w.trace.mutex.Lock()
 	defer w.trace.mutex.Unlock()
@@ -562,7 +570,7 @@ func (w *WireTrace) write(server, event string, value interface{}) error {
 	w.lines[server]++
 	line := appendString(append(w.line[:0], `{"server":`...), server)
 	line = strconv.AppendInt(append(line, `,"seq":`...), int64(w.lines[server]), 10)
-	line, err := appendJSON(append(line, `,"`+event+`":`...), value)
+	line, err := appendJSON(append(appendString(append(line, ','), event), ':'), value)
 	if err == nil {
 		w.line = append(line, "}\n"...)
 		err = w.out(server, event, w.line)
@@ -576,30 +584,130 @@ type jsonText []byte
 // appendJSON writes what json.Marshal would. That is slow for the small maps which messages are.
 func appendJSON(text []byte, value interface{}) (_ []byte, err error) {
 	switch value := value.(type) {
+	case nil:
+		return append(text, "null"...), nil
 	case jsonText:
 		return append(text, value...), nil
+	case bool:
+		return strconv.AppendBool(text, value), nil
+	case int:
+		return strconv.AppendInt(text, int64(value), 10), nil
+	case int64:
+		return strconv.AppendInt(text, value, 10), nil
 	case uint64:
 		return strconv.AppendUint(text, value, 10), nil
 	case string:
 		return appendString(text, value), nil
-	case encoded:
-		names := make([]string, 0, 16)
-		for name := range value {
-			names = append(names, name)
-		}
-		sort.Strings(names)
-		text = append(text, '{')
-		for i := 0; i < len(names) && err == nil; i++ {
+	case items:
+		text = append(text, '[')
+		for i := 0; i < len(value) && err == nil; i++ {
 			if i > 0 {
 				text = append(text, ',')
 			}
-			text = appendString(text, names[i])
-			text, err = appendJSON(append(text, ':'), value[names[i]])
+			text, err = appendJSON(text, value[i])
 		}
-		return append(text, '}'), err
+		return append(text, ']'), err
+	case *object:
+		return value.appendTo(text)
+	case encoded:
+		fields := newObject(len(value))
+		for name, each := range value {
+			fields.add(name, each)
+		}
+		return fields.appendTo(text)
 	}
 	whole, err := json.Marshal(value)
 	return append(text, whole...), err
+}
+
+// items is a list, and object a struct or a map, as the trace has them. A map of Go costs several times as much.
+type items []interface{}
+
+type object struct {
+	members []member
+	room    [4]member // spares a small object a second allocation
+}
+
+type member struct {
+	name  string
+	value interface{}
+}
+
+func newObject(size int) *object {
+	o := &object{}
+	o.members = o.room[:0]
+	if size > len(o.room) {
+		o.members = make([]member, 0, size)
+	}
+	return o
+}
+
+func objectWith(name string, value interface{}) *object {
+	o := newObject(1)
+	o.add(name, value)
+	return o
+}
+
+// add replaces an earlier field of this name, when the object is sorted.
+func (o *object) add(name string, value interface{}) {
+	o.members = append(o.members, member{name, value})
+}
+
+// has says whether a field has this name, and is not nil.
+func (o *object) has(name string) bool {
+	for _, each := range o.members {
+		if each.name == name && each.value != nil {
+			return true
+		}
+	}
+	return false
+}
+
+func (o *object) Len() int           { return len(o.members) }
+func (o *object) Less(i, j int) bool { return o.members[i].name < o.members[j].name }
+func (o *object) Swap(i, j int)      { o.members[i], o.members[j] = o.members[j], o.members[i] }
+
+// sorted orders the fields by their names, and keeps the last one of each name.
+func (o *object) sorted() []member {
+	sort.Stable(o)
+	kept := o.members[:0]
+	for i, each := range o.members {
+		if i+1 == len(o.members) || each.name != o.members[i+1].name {
+			kept = append(kept, each)
+		}
+	}
+	o.members = kept
+	return kept
+}
+
+func (o *object) appendTo(text []byte) (_ []byte, err error) {
+	text = append(text, '{')
+	for i, each := range o.sorted() {
+		if i > 0 {
+			text = append(text, ',')
+		}
+		if text, err = appendJSON(append(appendString(text, each.name), ':'), each.value); err != nil {
+			break
+		}
+	}
+	return append(text, '}'), err
+}
+
+// MarshalJSON is for an object inside a value that encoding/json writes.
+func (o *object) MarshalJSON() ([]byte, error) { return o.appendTo(nil) }
+
+// asMap gives the fields of an object, and nil for any other value.
+func asMap(value interface{}) map[string]interface{} {
+	o, isObject := value.(*object)
+	if !isObject {
+		return nil
+	}
+	// With room for the type, the id and both ends of a message.
+	fields := make(map[string]interface{}, len(o.members)+4)
+	for _, each := range o.members {
+		fields[each.name] = each.value
+	}
+	return fields
 }
 
 func appendString(text []byte, value string) []byte {
@@ -612,7 +720,7 @@ func appendString(text []byte, value string) []byte {
 	return append(append(append(text, '"'), value...), '"')
 }
 
-func (w *WireTrace) fieldsOf(message Message, end string) (map[string]interface{}, error) {
+func (w *WireTrace) fieldsOf(message Message, end string) (encoded, error) {
 	if message.end != end {
 		return nil, errors.New("make a sent message with To, and a received one with From")
 	}
@@ -626,9 +734,11 @@ func (w *WireTrace) fieldsOf(message Message, end string) (map[string]interface{
 // encode gives the fields of a message. Its entries show how commands are declared, for Applied.
 func (w *WireTrace) encode(content interface{}) (map[string]interface{}, error) {
 	encoder, value := &w.trace.encoder, target(reflect.ValueOf(content))
-	for i := 0; value.Kind() == reflect.Struct && i < value.NumField(); i++ {
-		if field := value.Type().Field(i); holdsEntries(plainName(nameOf(field)), value.Field(i)) {
-			encoder.learnFrom(reflect.Zero(field.Type).Interface())
+	if value.Kind() == reflect.Struct {
+		for i, field := range planOf(value.Type()).fields {
+			if holdsEntries(field.key, value.Field(i)) {
+				encoder.learnFrom(reflect.Zero(field.Type).Interface())
+			}
 		}
 	}
 	fields, err := encoder.fieldsOf(content)
@@ -901,7 +1011,7 @@ func parsed(object []byte) map[string]interface{} {
 
 func (l *loggedLog) suspects(count int, received map[string]interface{}) (positions []int) {
 	if previous, err := strconv.Atoi(fmt.Sprint(fieldOf(received, "prevlogindex"))); err == nil {
-		entries, _ := fieldOf(received, "entries").([]interface{})
+		entries, _ := fieldOf(received, "entries").(items)
 		// With room for indexes that count from 0.
 		start := previous - l.first
 		for at := start - smaller(start, 0); at < smaller(start+len(entries)+3, count); at++ {
@@ -970,15 +1080,23 @@ func (l *loggedLog) jsonAt(log reflect.Value, position int) ([]byte, error) {
 	if err != nil {
 		return nil, inField("log", inField(strconv.Itoa(l.first+position), err))
 	}
-	return json.Marshal(whole)
+	return appendJSON(nil, whole)
 }
 
 func plainName(name string) string { return strings.ToLower(strings.ReplaceAll(name, "_", "")) }
 
+// isSpelling says whether plainName gives `plain` for a name. Most names differ in their first letter.
+func isSpelling(name, plain string) bool {
+	if name != "" && plain != "" && name[0] != '_' && name[0] < utf8.RuneSelf && name[0]|' ' != plain[0]|' ' {
+		return false
+	}
+	return plainName(name) == plain
+}
+
 // fieldOf gives a field however it is spelled, or nil.
 func fieldOf(fields map[string]interface{}, name string) interface{} {
 	for key, value := range fields {
-		if plainName(key) == name {
+		if isSpelling(key, name) {
 			return value
 		}
 	}
@@ -998,7 +1116,7 @@ func setField(fields map[string]interface{}, name string, value interface{}) {
 
 func hasField(fields map[string]interface{}, name string) bool {
 	for key := range fields {
-		if plainName(key) == name {
+		if isSpelling(key, name) {
 			return true
 		}
 	}
@@ -1017,18 +1135,21 @@ func (e *encoder) completeMessage(fields map[string]interface{}, message reflect
 	if message.Kind() != reflect.Struct {
 		return
 	}
-	if own, err := ownForm(addressable(message)); own != nil || err != nil {
-		return
+	plan := planOf(message.Type())
+	if plan.hasOwnForm {
+		if own, err := ownForm(addressable(message)); own != nil || err != nil {
+			return
+		}
 	}
 	zeros := map[string]interface{}{}
-	for i := 0; i < message.NumField(); i++ {
-		field := message.Type().Field(i)
-		name, kind := nameOf(field), field.Type.Kind()
-		if field.PkgPath != "" || !strings.Contains(field.Tag.Get("json"), ",omit") {
+	for i := range plan.fields {
+		field := &plan.fields[i]
+		name, kind := field.name, field.Type.Kind()
+		if field.PkgPath != "" || !field.omitsEmpty {
 			continue
 		}
 		value := reflect.Indirect(message.Field(i))
-		if field.Tag.Get("protobuf") != "" && plainName(name) == "type" && value.IsValid() {
+		if field.Tag.Get("protobuf") != "" && field.key == "type" && value.IsValid() {
 			fields[name] = fmt.Sprint(value.Interface())
 		} else if _, isThere := fields[name]; !isThere && kind != reflect.Ptr && kind != reflect.Interface {
 			zeros[name], _ = e.plain(message.Field(i), 0)
@@ -1042,11 +1163,48 @@ func (e *encoder) completeMessage(fields map[string]interface{}, message reflect
 			fields[name] = zero
 		}
 	}
-	name := plainName(message.Type().Name())
-	isReply := fieldOf(fields, "success") != nil || len(fields) <= 1
-	if !isShared && name != "" && (knownType.MatchString(name) || !isReply || !looseReply.MatchString(name)) {
+	isReadByFields := plan.isLooseReply && (fieldOf(fields, "success") != nil || len(fields) <= 1)
+	if !isShared && plan.key != "" && !isReadByFields {
 		fields["type"] = message.Type().Name()
 	}
+}
+
+// typePlan has what is the same for all values of a type. Reflection is too slow to ask it for each value.
+type typePlan struct {
+	key          string // the plain name of the type
+	hasOwnForm   bool
+	isLooseReply bool
+	isEntry      bool
+	isProtobuf   bool
+	fields       []plannedField
+}
+
+type plannedField struct {
+	reflect.StructField
+	name, key, tag string
+	omitsEmpty     bool
+}
+
+var typePlans sync.Map // by the type
+
+func planOf(of reflect.Type) *typePlan {
+	if known, isKnown := typePlans.Load(of); isKnown {
+		return known.(*typePlan)
+	}
+	p := &typePlan{key: plainName(of.Name()), hasOwnForm: hasOwnForm(of)}
+	if of.Kind() == reflect.Struct {
+		var names []string
+		for i := 0; i < of.NumField(); i++ {
+			field := of.Field(i)
+			name, tag := nameOf(field), field.Tag.Get("json")
+			p.fields = append(p.fields, plannedField{field, name, plainName(name), tag, strings.Contains(tag, ",omit")})
+			names = append(names, name)
+		}
+		p.isEntry, p.isProtobuf = areOfEntry(names), isProtobuf(of)
+		p.isLooseReply = !knownType.MatchString(p.key) && looseReply.MatchString(p.key)
+	}
+	typePlans.Store(of, p)
+	return p
 }
 
 func nameOf(field reflect.StructField) string {
@@ -1069,7 +1227,7 @@ func (e *encoder) fieldsOf(value interface{}) (map[string]interface{}, error) {
 	if err != nil {
 		return nil, err
 	}
-	if fields, isObject := whole.(map[string]interface{}); isObject {
+	if fields := asMap(whole); fields != nil {
 		return fields, nil
 	}
 	if whole == nil {
@@ -1115,21 +1273,23 @@ type encoder struct {
 	// If the entries have no field Command, each type that they declare may be that of the command.
 	declaredTypes map[reflect.Type]bool
 	typesByName   map[string][]reflect.Type
+	fullNames     map[reflect.Type]interface{}
 	commandTypes  map[reflect.Type]bool
-	ignoresTypes  bool // with LOCKSTEP_TYPES=ignore
-	// Of a wire trace: the JSON of entries that were sent before.
-	sentEntries map[interface{}]json.RawMessage
+	logType       reflect.Type // the latest one that it has learned from
+	ignoresTypes  bool         // with LOCKSTEP_TYPES=ignore
 }
 
-// writer writes one value, such as an item of a list. namedWriter writes the value of a field.
+// writer writes one value, such as an item of a list. namedWriter writes the value of a field, and gets
+// its plain name.
 type writer func(value reflect.Value, depth int) (interface{}, error)
-type namedWriter func(name string, value reflect.Value, depth int) (interface{}, error)
+type namedWriter func(key string, value reflect.Value, depth int) (interface{}, error)
 
 func (e *encoder) learnFrom(log interface{}) {
-	if log == nil {
+	if log == nil || reflect.TypeOf(log) == e.logType {
 		return
 	}
-	entry := innermost(reflect.TypeOf(log))
+	e.logType = reflect.TypeOf(log)
+	entry := innermost(e.logType)
 	isTyped := map[string]bool{}
 	e.hasTypedCommands = entry.Kind() == reflect.Struct && hasNoInterface(entry, isTyped)
 	if typed, hasCommand := isTyped["command"]; hasCommand {
@@ -1168,20 +1328,19 @@ func innermost(outer reflect.Type) reflect.Type {
 
 // plain writes a value of Raft itself, such as a message, a term or a configuration.
 func (e *encoder) plain(value reflect.Value, depth int) (interface{}, error) {
-	return content(value, depth, e.plain, textOfKey, func(name string, each reflect.Value, depth int) (interface{}, error) {
-		key := plainName(name)
+	return content(value, depth, e.plain, textOfKey, func(key string, each reflect.Value, depth int) (interface{}, error) {
 		switch kind := target(each).Kind(); {
 		case key == "command":
 			return e.command(each, depth)
 		case !holdsEntries(key, each):
 		case kind == reflect.Slice || kind == reflect.Array:
-			return content(each, depth, e.sentEntry, nil, nil)
+			return content(each, depth, e.entry, nil, nil)
 		case kind == reflect.Struct && key != "entries":
 			// The empty interface of a message's map does not say that entries have several types.
 			if each.Type().NumMethod() == 0 {
 				each = target(each)
 			}
-			return e.sentEntry(each, depth)
+			return e.entry(each, depth)
 		}
 		return e.plain(each, depth)
 	})
@@ -1205,7 +1364,6 @@ var (
 	oneEntry   = regexp.MustCompile(`^(log|new|next)?entry$`) // LastEntry has only the position of an entry
 	ofEntries  = regexp.MustCompile(`^((log|entry)?term(id|number)?|epoch)$`)
 	ofMessages = regexp.MustCompile(`entries$|^(prev|last)log|^success$|granted$`)
-	entryTypes sync.Map // by the type of a struct: whether it is an entry
 )
 
 // isEntry looks at the names. A message has a term too, and may be in the list of an envelope.
@@ -1218,14 +1376,7 @@ func isEntry(value reflect.Value) bool {
 		}
 		return areOfEntry(names)
 	case reflect.Struct:
-		known, isKnown := entryTypes.Load(value.Type())
-		if !isKnown {
-			for i := 0; i < value.NumField(); i++ {
-				names = append(names, nameOf(value.Type().Field(i)))
-			}
-			known, _ = entryTypes.LoadOrStore(value.Type(), areOfEntry(names))
-		}
-		return known.(bool)
+		return planOf(value.Type()).isEntry
 	}
 	return false
 }
@@ -1240,29 +1391,11 @@ func areOfEntry(names []string) (hasTerm bool) {
 	return hasTerm
 }
 
-func textOfKey(key reflect.Value, _ int) (interface{}, error) { return fmt.Sprint(key), nil }
-
-// sentEntry remembers flat entries, because a leader may send hundreds of them again in each heartbeat.
-func (e *encoder) sentEntry(value reflect.Value, depth int) (interface{}, error) {
-	if e.sentEntries == nil || value.Kind() != reflect.Struct || !isFlat(value) {
-		return e.entry(value, depth)
+func textOfKey(key reflect.Value, _ int) (interface{}, error) {
+	if key.Type() == stringType {
+		return key.Interface(), nil
 	}
-	key := value.Interface()
-	if text, isKnown := e.sentEntries[key]; isKnown {
-		return text, nil
-	}
-	whole, err := e.entry(value, depth)
-	if err != nil {
-		return nil, err
-	}
-	if len(e.sentEntries) > 10000 {
-		e.sentEntries = map[interface{}]json.RawMessage{}
-	}
-	text, err := json.Marshal(whole)
-	if err == nil {
-		e.sentEntries[key] = text
-	}
-	return whole, err
+	return fmt.Sprint(key), nil
 }
 
 // isFlat says whether a value has only integers, texts and truth values. Then == compares all of it.
@@ -1286,15 +1419,14 @@ func isFlat(value reflect.Value) bool {
 func (e *encoder) entry(value reflect.Value, depth int) (interface{}, error) {
 	isMap := target(value).Kind() == reflect.Map
 	hasTerm, hasContent, hasCommand := false, false, false
-	whole, err := content(value, depth, e.command, textOfKey, func(name string, each reflect.Value, depth int) (interface{}, error) {
-		key := plainName(name)
+	whole, err := content(value, depth, e.command, textOfKey, func(key string, each reflect.Value, depth int) (interface{}, error) {
 		if key == "term" || key == "index" {
 			hasTerm = hasTerm || key == "term"
 			return e.plain(each, depth)
 		}
 		if strings.HasPrefix(key, "conf") {
 			members, err := e.plain(each, depth)
-			if fields, _ := members.(map[string]interface{}); err != nil || fieldOf(fields, "voters") != nil || fieldOf(fields, "votersets") != nil {
+			if fields := asMap(members); err != nil || fieldOf(fields, "voters") != nil || fieldOf(fields, "votersets") != nil {
 				return members, err
 			}
 		}
@@ -1309,7 +1441,7 @@ func (e *encoder) entry(value reflect.Value, depth int) (interface{}, error) {
 		e.noteCommand(each)
 		return e.part(each, depth)
 	})
-	fields, isObject := whole.(map[string]interface{})
+	fields, isObject := whole.(*object)
 	_, writesItself := whole.(json.RawMessage)
 	if err == nil && !hasTerm && !isMap && !writesItself && (isObject || value.Kind() == reflect.Interface) {
 		return e.command(value, depth)
@@ -1317,7 +1449,7 @@ func (e *encoder) entry(value reflect.Value, depth int) (interface{}, error) {
 	// In a list of an interface, PutEntry{1, "k"} and DeleteEntry{1, "k"} are different entries.
 	isOneOfSeveral := value.Kind() == reflect.Interface && (!hasCommand || value.NumMethod() > 0)
 	if err == nil && isObject && !isMap && hasContent && isOneOfSeveral && !e.ignoresTypes {
-		fields["$type"], err = e.fullName(target(value).Type())
+		err = e.addType(fields, target(value).Type())
 	}
 	return whole, err
 }
@@ -1327,7 +1459,7 @@ func (e *encoder) appliedList(list interface{}) ([]interface{}, error) {
 	whole, err := content(reflect.ValueOf(list), 0, func(value reflect.Value, depth int) (interface{}, error) {
 		if inner := target(value); inner.IsValid() && (inner.Kind() == reflect.Map || !e.commandTypes[inner.Type()]) {
 			entry, err := e.entry(inner, depth)
-			fields, _ := entry.(map[string]interface{})
+			fields := asMap(entry)
 			if own, writesItself := entry.(json.RawMessage); writesItself {
 				fields = parsed(own)
 			}
@@ -1338,16 +1470,16 @@ func (e *encoder) appliedList(list interface{}) ([]interface{}, error) {
 		}
 		return e.command(value, depth)
 	}, textOfKey, func(string, reflect.Value, int) (interface{}, error) { return nil, nil })
-	items, isList := whole.([]interface{})
+	applied, isList := whole.(items)
 	if own, writesItself := whole.(json.RawMessage); writesItself {
 		decoder := json.NewDecoder(bytes.NewReader(own))
 		decoder.UseNumber()
-		isList = decoder.Decode(&items) == nil
+		isList = decoder.Decode(&applied) == nil
 	}
 	if err == nil && whole != nil && !isList {
 		err = fmt.Errorf("it is a %T: give a slice of entries or of commands", list)
 	}
-	return items, err
+	return applied, err
 }
 
 func (e *encoder) noteCommand(value reflect.Value) {
@@ -1388,8 +1520,8 @@ func (e *encoder) commandContent(value reflect.Value, depth int, item writer) (i
 // declared writes a value whose type is known from its place.
 func (e *encoder) declared(value reflect.Value, depth int) (interface{}, error) {
 	whole, err := e.commandContent(value, depth, e.part)
-	if fields, isObject := whole.(map[string]interface{}); err == nil && isObject && target(value).Kind() == reflect.Struct && !e.ignoresTypes {
-		fields["$type"], err = e.fullName(target(value).Type())
+	if fields, isObject := whole.(*object); err == nil && isObject && target(value).Kind() == reflect.Struct && !e.ignoresTypes {
+		err = e.addType(fields, target(value).Type())
 	}
 	return whole, err
 }
@@ -1413,16 +1545,28 @@ func (e *encoder) named(value reflect.Value, depth int) (interface{}, error) {
 	if !isStruct && (inner.Type().Name() == "" || noOp.MatchString(text) || noOp.MatchString(inner.Type().Name()) && inner.IsZero()) {
 		return whole, nil
 	}
-	name, err := e.fullName(inner.Type())
-	if fields, isObject := whole.(map[string]interface{}); isObject && fields["$type"] == nil {
-		fields["$type"] = name
-		return fields, err
+	if fields, isObject := whole.(*object); isObject && !fields.has("$type") {
+		return fields, e.addType(fields, inner.Type())
 	}
-	if items, isList := whole.([]interface{}); isList {
+	if list, isList := whole.(items); isList {
+		name, err := e.fullName(inner.Type())
 		// It stays a list, so that the check finds the commands of a batch in it.
-		return append(items, map[string]interface{}{"$list": name}), err
+		return append(list, objectWith("$list", name)), err
 	}
-	return map[string]interface{}{"$type": name, "$value": whole}, err
+	fields := objectWith("$value", whole)
+	return fields, e.addType(fields, inner.Type())
+}
+
+func (e *encoder) addType(fields *object, of reflect.Type) (err error) {
+	name, isKnown := e.fullNames[of]
+	if !isKnown {
+		if name, err = e.fullName(of); err != nil {
+			return err
+		}
+		e.fullNames[of] = name
+	}
+	fields.add("$type", name)
+	return nil
 }
 
 func (e *encoder) fullName(of reflect.Type) (string, error) {
@@ -1474,7 +1618,7 @@ func (e *encoder) key(key reflect.Value, depth int) (interface{}, error) {
 		if strings.HasPrefix(text, "$") {
 			return "$" + text, nil
 		}
-		return text, nil
+		return whole, nil
 	}
 	text, err := json.Marshal(whole)
 	if kind := key.Kind(); kind >= reflect.Bool && kind <= reflect.Uintptr {
@@ -1520,9 +1664,21 @@ func content(value reflect.Value, depth int, item, key writer, field namedWriter
 	if kind == reflect.Chan || kind == reflect.Func || kind == reflect.UnsafePointer {
 		return nil, fmt.Errorf("a %s cannot be logged whole: give the logger text or bytes, or tag the field `json:\"-\"`", value.Type())
 	}
-	value = addressable(value)
-	if own, err := ownForm(value); own != nil || err != nil {
-		return own, err
+	// Most values are of these types.
+	switch value.Type() {
+	case intType:
+		return int(value.Int()), nil
+	case stringType:
+		return wholeText(value.String()), nil
+	}
+	plan := planOf(value.Type())
+	if plan.hasOwnForm || kind == reflect.Struct || kind == reflect.Array {
+		value = addressable(value)
+	}
+	if plan.hasOwnForm {
+		if own, err := ownForm(value); own != nil || err != nil {
+			return own, err
+		}
 	}
 	switch kind {
 	case reflect.String:
@@ -1533,40 +1689,45 @@ func content(value reflect.Value, depth int, item, key writer, field namedWriter
 		return wholeText(value.String()), nil
 	case reflect.Float32, reflect.Float64:
 		if math.IsInf(value.Float(), 0) || math.IsNaN(value.Float()) {
-			return map[string]interface{}{"$float": fmt.Sprint(value.Float())}, nil
+			return objectWith("$float", fmt.Sprint(value.Float())), nil
 		}
 	case reflect.Complex64, reflect.Complex128:
-		return map[string]interface{}{"$complex": fmt.Sprint(value.Complex())}, nil
+		return objectWith("$complex", fmt.Sprint(value.Complex())), nil
 	case reflect.Slice, reflect.Array:
-		if data, isBytes := value.Addr().Interface().(*[]byte); isBytes {
-			return *data, nil
+		if value.Type() == bytesType {
+			return value.Bytes(), nil
 		}
-		items := make([]interface{}, value.Len())
-		for i := range items {
-			if items[i], err = item(value.Index(i), depth+1); err != nil {
+		list := make(items, value.Len())
+		for i := range list {
+			if list[i], err = item(value.Index(i), depth+1); err != nil {
 				return nil, inField(strconv.Itoa(i), err)
 			}
 		}
-		return items, nil
+		return list, nil
 	case reflect.Map:
-		fields := map[string]interface{}{}
+		fields := newObject(value.Len())
 		for each := value.MapRange(); each.Next(); {
 			text, err := key(each.Key(), depth+1)
 			if err != nil {
 				return nil, err
 			}
 			name := text.(string)
-			if fields[name], err = field(name, each.Value(), depth+1); err != nil {
+			inner, err := field(plainName(name), each.Value(), depth+1)
+			if err != nil {
 				return nil, inField(name, err)
 			}
+			fields.add(name, inner)
 		}
-		if len(fields) < value.Len() {
+		if len(fields.sorted()) < value.Len() {
 			err = fmt.Errorf("two keys of a %s have the same text: use keys of one type", value.Type())
 		}
 		return fields, err
 	case reflect.Struct:
-		fields := map[string]interface{}{}
-		return fields, addFields(fields, map[string]bool{"$type": true}, value, depth, field)
+		// With room for its type.
+		fields := newObject(len(plan.fields) + 1)
+		var room [16]string
+		_, err := addFields(fields, append(room[:0], "$type"), value, plan, depth, field)
+		return fields, err
 	}
 	return value.Interface(), nil
 }
@@ -1576,13 +1737,13 @@ func wholeText(text string) interface{} {
 	if utf8.ValidString(text) {
 		return text
 	}
-	return map[string]interface{}{"$text": []byte(text)}
+	return objectWith("$text", []byte(text))
 }
 
 // ownForm gives what an addressable value writes for itself, or nil. A method that a struct only has from
 // an embedded field, such as a time.Time, does not count: it would hide the other fields.
 func ownForm(value reflect.Value) (interface{}, error) {
-	if !hasOwnForm(value.Type()) {
+	if !planOf(value.Type()).hasOwnForm {
 		return nil, nil
 	}
 	var embedded []reflect.Value
@@ -1609,6 +1770,9 @@ func ownForm(value reflect.Value) (interface{}, error) {
 
 var (
 	jsonMarshaler = reflect.TypeOf((*json.Marshaler)(nil)).Elem()
+	intType       = reflect.TypeOf(0)
+	stringType    = reflect.TypeOf("")
+	bytesType     = reflect.TypeOf([]byte(nil))
 	textMarshaler = reflect.TypeOf((*encoding.TextMarshaler)(nil)).Elem()
 )
 
@@ -1632,60 +1796,74 @@ func marshalled(value reflect.Value) (interface{}, error) {
 }
 
 // addFields adds the fields of a struct, unexported ones too, under the names of their json tags. Those of
-// embedded structs come last. A name that is taken gets a mark.
-func addFields(fields map[string]interface{}, taken map[string]bool, value reflect.Value, depth int, write namedWriter) (err error) {
+// embedded structs come last. A name that is taken gets a mark. It gives the names that are taken then.
+func addFields(fields *object, taken []string, value reflect.Value, plan *typePlan, depth int, write namedWriter) (_ []string, err error) {
 	if depth > 100 {
-		return fmt.Errorf("a %s contains itself: tag the field `json:\"-\"`", value.Type())
+		return nil, fmt.Errorf("a %s contains itself: tag the field `json:\"-\"`", value.Type())
 	}
-	hasCaches := isProtobuf(value)
 	var embedded []reflect.Value
-	for i := 0; i < value.NumField(); i++ {
-		field, each := value.Type().Field(i), fieldAt(value, i)
-		tag, name := field.Tag.Get("json"), nameOf(field)
-		isEmpty := func() bool {
-			return each.IsZero() || (each.Kind() == reflect.Slice || each.Kind() == reflect.Map) && each.Len() == 0
+	for i := range plan.fields {
+		field, each := &plan.fields[i], value.Field(i)
+		if field.PkgPath != "" {
+			each = fieldAt(value, i)
 		}
-		if tag == "-" || hasCaches && field.PkgPath != "" {
-			if (name == "unknownFields" || field.Name == "XXX_unrecognized") && !isEmpty() {
-				fields["$unknown"] = each.Interface()
-			} else if name == "extensionFields" && !isEmpty() {
-				fields["$extensions"] = fmt.Sprint(value.Addr().Interface())
+		name, key := field.name, field.key
+		if field.tag == "-" || plan.isProtobuf && field.PkgPath != "" {
+			if (name == "unknownFields" || field.Name == "XXX_unrecognized") && !isEmptyValue(each) {
+				fields.add("$unknown", each.Interface())
+			} else if name == "extensionFields" && !isEmptyValue(each) {
+				fields.add("$extensions", fmt.Sprint(value.Addr().Interface()))
 			}
 			continue
 		}
-		if inner := reflect.Indirect(each); field.Anonymous && tag == "" && inner.Kind() == reflect.Struct {
+		if inner := reflect.Indirect(each); field.Anonymous && field.tag == "" && inner.Kind() == reflect.Struct {
 			if own, err := ownForm(inner); own == nil && err == nil {
 				embedded = append(embedded, inner)
 				continue
 			}
 		}
-		for taken[name] {
-			name += "'"
+		for isAmong(taken, name) {
+			name, key = name+"'", key+"'"
 		}
-		taken[name] = true
-		if strings.Contains(tag, ",omit") && !strings.EqualFold(name, "term") && isEmpty() {
+		taken = append(taken, name)
+		if field.omitsEmpty && !strings.EqualFold(name, "term") && isEmptyValue(each) {
 			continue
 		}
-		if fields[name], err = write(name, each, depth+1); err != nil {
-			return inField(name, err)
+		whole, err := write(key, each, depth+1)
+		if err != nil {
+			return nil, inField(name, err)
 		}
+		fields.add(name, whole)
 	}
 	for _, inner := range embedded {
-		if err := addFields(fields, taken, inner, depth+1, write); err != nil {
-			return err
+		if taken, err = addFields(fields, taken, inner, planOf(inner.Type()), depth+1, write); err != nil {
+			return nil, err
 		}
 	}
-	return nil
+	return taken, nil
+}
+
+func isEmptyValue(value reflect.Value) bool {
+	return value.IsZero() || (value.Kind() == reflect.Slice || value.Kind() == reflect.Map) && value.Len() == 0
+}
+
+func isAmong(names []string, name string) bool {
+	for _, each := range names {
+		if each == name {
+			return true
+		}
+	}
+	return false
 }
 
 // isProtobuf is false for a struct that only embeds a message of protobuf: its own fields are
 // not caches.
-func isProtobuf(value reflect.Value) bool {
-	if !value.Addr().MethodByName("ProtoReflect").IsValid() {
+func isProtobuf(of reflect.Type) bool {
+	if _, hasMethod := reflect.PtrTo(of).MethodByName("ProtoReflect"); !hasMethod {
 		return false
 	}
-	for i := 0; i < value.NumField(); i++ {
-		if value.Type().Field(i).Anonymous {
+	for i := 0; i < of.NumField(); i++ {
+		if of.Field(i).Anonymous {
 			return false
 		}
 	}
