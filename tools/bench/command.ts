@@ -89,6 +89,13 @@ const BENCHMARKS: readonly Benchmark[] = [
   wireBenchmark,
   chaosBenchmark,
   chaosRunsBenchmark,
+  {
+    name: "loggers",
+    summary: "a logged message beside a plain line of JSON, in six languages (needs their tools)",
+    isOnRequest: true,
+    needsClone: true,
+    measure: async (bench) => (await import("./loggers.ts")).loggersBenchmark.measure(bench),
+  },
   startBenchmark,
   longBenchmark,
   electionsBenchmark,

@@ -13,6 +13,7 @@ const SLOW = [
   "check",
   "chaos",
   "chaos-runs",
+  "loggers",
   "start",
   "long",
   "explore",
