@@ -43,7 +43,8 @@ test("a flush that does not end shows in the log, the status and /ready, until i
   }
   expect((await outcome).status).toBe("executed");
   expect(warnings.at(-1)).toContain("had stalled");
-  expect(healthReply("/ready", server)?.status).toBe(200);
+  // The stall may have held the write of the state machine's evidence too.
+  await until(() => healthReply("/ready", server)?.status === 200 || null);
 });
 
 test("a stalled write of a snapshot shows too, although no request waits for it", async () => {

@@ -7,6 +7,9 @@ import { isLong, sample } from "../../sample.ts";
 import { run } from "../wire/folder.ts";
 import { createFolder } from "./project.ts";
 
+/** With it, a stall takes a fifth of the waits. */
+const OWN_CLOCK = { virtual: "own" };
+
 function play(bug: string, seeds: string, options = {}, folder = createFolder()) {
   const command = `python3 simulated.py ${bug} ${JSON.stringify(options)}`;
   const { status, output } = run(command, folder, { LOCKSTEP_SEEDS: seeds, LOCKSTEP_COLUMNS: "0" });
@@ -74,10 +77,10 @@ test("the first red run ends the test, and `check` gives its verdict again", asy
 });
 
 test("a proposed expectation fits any seed, and accepts only its own stall", () => {
-  const { output, folder } = play("onlyLeaderApplies", "1");
+  const { output, folder } = play("onlyLeaderApplies", "1", OWN_CLOCK);
   const [entry = ""] = /\* {2}FollowerApplies {2}# .*/.exec(output) ?? [];
   writeFileSync(join(folder, "known.txt"), entry);
-  const options = { check: ["--expect", "known.txt"] };
+  const options = { ...OWN_CLOCK, check: ["--expect", "known.txt"] };
   expect(play("onlyLeaderApplies", "2", options, folder).status).toBe(0);
   expect(play("needsAllCopies", "2", options, folder).status).toBe(1);
 });
@@ -100,7 +103,7 @@ test("a server that goes on after its stop fails the test", () => {
 });
 
 test("the plan reads messages by the mapping, and accuses no stall without one", () => {
-  const { output, folder } = play("ownNames", "1");
+  const { output, folder } = play("ownNames", "1", OWN_CLOCK);
   expect(output).toContain("NO VERDICT");
   expect(output).not.toContain("FAILED");
   writeFileSync(

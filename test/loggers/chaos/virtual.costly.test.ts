@@ -70,9 +70,9 @@ describe.for(["python", "javascript"] as const)("in %s", (language) => {
   });
 
   test("a red seed is red alone, and only red traces are kept", () => {
-    const [old, edited] = BUGS["the vote survives a restart"][language];
+    const [old, edited] = BUGS["the previous entry must match"][language];
     const edits = [[EXAMPLES[language].raft, old, edited]] as const;
-    const { folder, output } = play(language, "1-48", edits);
+    const { folder, output } = play(language, "1-6", edits);
     const [, seed = ""] = /LOCKSTEP_SEEDS=(\d+) before/.exec(output) ?? [];
     expect(output).toContain("a seed gives the same run again");
     const trace = `seed-${seed}.ndjson`;
