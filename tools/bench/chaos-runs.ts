@@ -56,10 +56,9 @@ export const chaosRunsBenchmark: Benchmark = {
 const MEASURES = [
   ["seconds", "the whole test", "s"],
   ["cpuOfRun", "the CPU of a run, with its check", "CPU s"],
-  ["stepsOfRun", "the steps of a run", "steps"],
+  ["stepsOfRun", "the steps of a run, without its waits", "steps"],
 ] as const;
 
-/** A step counts if the run's file of steps has it, so the waits do not. */
 async function play(bench: Bench, [program, ...args]: Command, env: NodeJS.ProcessEnv) {
   const LOCKSTEP_TRACES = mkdtempSync(join(bench.folder, "traces-"));
   const own = { ...env, LOCKSTEP_TRACES, LOCKSTEP_SEEDS: `1-${sized(bench, RUNS)}` };

@@ -137,11 +137,10 @@ class Raft:
         self.log = log
 
     def write(self, path, value):
-        """A real server would also flush the file and its folder."""
+        """The last line of a file counts. A real server would also flush it, and drop old lines."""
         self.before_write(self.me)
-        with open(f"{path}.new", "w") as file:
-            file.write(json.dumps(value))
-        os.replace(f"{path}.new", path)
+        with open(path, "ab") as file:
+            file.write(json.dumps(value).encode() + b"\n")
 
 
 class AsyncServer(Raft):
@@ -192,4 +191,5 @@ def read(path, default):
     if not os.path.exists(path):
         return default
     with open(path) as file:
-        return json.load(file)
+        lines = file.readlines()
+    return json.loads(lines[-1]) if lines else default

@@ -41,7 +41,8 @@ describe.runIf(has("go", "version"))("the chaos test in Go", () => {
     // The test ends at its first red run.
     const { status, output } = runTest("TestRaft", { PLANT, LOCKSTEP_SEEDS: "1-300" });
     expect(output).toMatch(new RegExp(`^(FAILED|to do) .*\\((${rule})\\)`, "m"));
-    expect(status).toBe(1);
+    // With two leaders, a log may be shorter than this Raft expects. Go ends with 2 after a panic.
+    expect(status).toBe(/^panic: runtime error/m.test(output) ? 2 : 1);
   });
 
   test("gives blocking calls and writes each fault of the plan", () => {

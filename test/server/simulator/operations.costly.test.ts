@@ -14,6 +14,8 @@ const NOT_DRAWN = {
   openStorage: "a part of startServer, for a storage of the user's",
   "ClusterClient.proposeInSession": "internal",
   "ClusterClient.computeDeadline": "internal",
+  "ClusterClient.closeBecause": "internal",
+  "StoreClient.closeBecause": "internal",
 };
 
 /** The library's functions, and the methods of its servers and clients. */
