@@ -1,6 +1,7 @@
 /** The step that makes `dist`: the modules, two scripts, the types and the single file. */
 import { globSync, mkdtempDisposableSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join, posix, relative, sep } from "node:path";
+import { gzipSync } from "node:zlib";
 import { transform } from "esbuild";
 import { PROGRAMS } from "../../src/support/programs.ts";
 import { locateStamp } from "../../src/support/stamps.ts";
@@ -49,14 +50,21 @@ async function buildScript(command: "check" | "model"): Promise<Outputs> {
     plugins: [specs],
   });
   // src/cli/main.ts has V8 compile the whole script of `check` at once. That must not hold for what it loads.
-  outputs[`dist/${command}.cjs`] = `"use strict";
+  const script = `"use strict";
 require("node:v8").setFlagsFromString("--lazy");
 const BUNDLE_URL = require("node:url").pathToFileURL(__filename).href;
 ${LOAD_ON_DEMAND}
 (function (require) {
 ${code}})(loadOnDemand);
 `;
+  outputs[`dist/${command}.cjs`] = command === "check" ? script : packScript(script);
   return outputs;
+}
+
+/** It keeps the package small. To unpack it takes milliseconds, and a search takes seconds. */
+function packScript(script: string): string {
+  const packed = `Buffer.from("${gzipSync(script).toString("base64")}", "base64")`;
+  return `module._compile(require("node:zlib").gunzipSync(${packed}).toString(), __filename);\n`;
 }
 
 /** Only the declarations that an export reaches. The chaos test has its types in comments. */
