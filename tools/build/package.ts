@@ -99,7 +99,8 @@ const outputs = Object.assign(buildTypes(), data, ...built, { "dist/lockstep.mjs
 // Without a stamp, no command takes a half-written build for a current one.
 rmSync(join(ROOT, locateStamp("package")), { force: true });
 finish("package", sources, outputs);
-for (const path of globSync(["dist/**/*.{js,cjs,mjs,ts,map}", "dist/.{code,npmignore}"], { cwd: ROOT }))
+const patterns = ["dist/**/*.{js,cjs,mjs,ts,map}", "dist/.{code,npmignore}"];
+for (const path of globSync(patterns, { cwd: ROOT }))
   if (!(path.replaceAll(sep, "/") in outputs)) rmSync(path, { recursive: true, force: true });
 
 // npm links the programs of the packages that it installs, but not the clone's own.
