@@ -32,7 +32,7 @@ import { WireTrace } from "./raft-trace.mjs";
 /** @typedef {Name | { server: Name, restarts: number }} Who */
 /** @typedef {"compact" | "read" | "inspect" | "transfer" | "unplug"} Offered */
 /** @typedef {"start" | "stop" | "propose" | "wait" | "add" | "remove" | Offered} Kind */
-/** @typedef {{ ordered: boolean, virtual?: boolean | "own", runs?: number, together?: number, offers?: readonly (Offered | "members")[], names?: readonly Name[], header?: object, check?: readonly string[] }} Options */
+/** @typedef {{ ordered: boolean, virtual?: boolean | "own", runs?: number, together?: number, offers?: readonly (Offered | "members" | "alone" | "retry")[], names?: readonly Name[], header?: object, check?: readonly string[] }} Options */
 /** @typedef {(...given: any[]) => any} AnyCall */
 /** @typedef {{ mayFail?: boolean, wait?: () => unknown }} WriteOptions */
 
@@ -126,12 +126,15 @@ export function join(/** @type {string} */ address) {
 export class ChaosRun {
   seed;
   servers;
+  /** The first voters. Only with the offer "alone" are they fewer than `servers`. */
+  voters;
   trace = new ChaosTrace(this);
   /** Only for this file. */
   _steps = 0;
   #plan;
   #isOrdered;
   #isOver = false;
+  #time = 0;
   // Empty before the first step, and after the run.
   /** @type {readonly string[]} */
   #state = [];
@@ -151,6 +154,7 @@ export class ChaosRun {
     this.#plan = plan;
     this.seed = seed;
     this.servers = servers;
+    this.voters = servers;
     this.#isOrdered = isOrdered;
   }
 
@@ -175,7 +179,17 @@ export class ChaosRun {
     this._tell("answered", JSON.stringify({ id: command, state }));
   }
 
-  /** Reports that the command of a step "propose" will never run. */
+  /** Reports that a request has ended with an error, such as a timeout. A command may still run. */
+  unknown(/** @type {string} */ command) {
+    this._tell("answered", JSON.stringify({ id: command, unknown: true }));
+  }
+
+  /** Writes a remark about a server into the trace, such as a line of its own log. */
+  note(/** @type {Who} */ server, /** @type {string} */ text) {
+    this._tell("log", JSON.stringify({ server: nameOf(server), note: String(text) }));
+  }
+
+  /** Reports that the command of a step "propose", "add" or "remove" will never run. */
   refused(/** @type {string} */ command) {
     this._tell("answered", JSON.stringify({ id: command, refused: true }));
   }
@@ -205,7 +219,7 @@ export class ChaosRun {
     let /** @type {Promise<Reply | undefined> | undefined} */ answer;
     const attempt = async () => deliver();
     const own = () => {
-      answer = attempt().catch((error) => void this.report(error));
+      answer = attempt().catch((error) => void this.report(error, receiver));
     };
     for (const each of this.#arrive("calls", sender, receiver, own)) each();
     const reply = await answer;
@@ -234,9 +248,10 @@ export class ChaosRun {
     return wait && waits > 0 ? repeat(wait, waits) : undefined;
   }
 
-  /** Fails the test with an error that you have caught. A WriteFailed only stops its server. */
-  report(/** @type {unknown} */ error) {
-    this.#plan.report(this.#isOver ? 0 : this.seed, error);
+  /** Fails the run with an error that you have caught. A WriteFailed only stops its server. */
+  report(/** @type {unknown} */ error, /** @type {Who | undefined} */ server = undefined) {
+    this.#tellTime();
+    this.#plan.report(this.#isOver ? 0 : this.seed, error, server && this.#find(server));
   }
 
   /** In the step "start": the text that the server's new process gives to `join`. */
@@ -249,8 +264,11 @@ export class ChaosRun {
     /** @type {(run: ChaosRun) => unknown} */ play,
     /** @type {VirtualClock | undefined} */ clock,
   ) {
+    const [voters, chance, say] = this.#plan.ask(["begin", this.seed]);
+    this.voters = this.servers.slice(0, Number(voters));
+    if (say) writeSync(2, `${say}\n`);
     try {
-      await (clock ? clock.play(this, play) : play(this));
+      await (clock ? clock.play(this, play, Number(chance)) : play(this));
     } catch (error) {
       this.report(error);
     }
@@ -267,6 +285,7 @@ export class ChaosRun {
     if (isSent) this.#counts.writes[place] = 0;
     const mustAsk =
       this.#plan.isJoined || (isSent && this.#readServer(server, ASKS) > Number(isReply));
+    if (mustAsk) this.#tellTime();
     return mustAsk ? this._ask("send", [line])[0] === "1" : this._tell("log", line);
   }
 
@@ -279,8 +298,15 @@ export class ChaosRun {
 
   /** Only for this file. */
   _tell(/** @type {string} */ word, /** @type {string} */ field) {
+    this.#tellTime();
     if (!this.#isOver) this.#plan.tell([word, this.seed, field]);
     return !this.#isOver;
+  }
+
+  #tellTime() {
+    const now = Date.now();
+    if (now !== this.#time && !this.#isOver) this.#plan.tell(["at", this.seed, now]);
+    this.#time = now;
   }
 
   #start(/** @type {number} */ place) {
@@ -387,6 +413,11 @@ class ChaosTrace {
     /** @type {unknown} */ stateDigest,
   ) {
     return this.#log(server, "applied", { index, stateDigest });
+  }
+
+  /** Logs what has become durable. Call it after the flush, before the write returns to the Raft. */
+  stored(/** @type {Who} */ server, /** @type {object} */ change) {
+    return this.#log(server, "stored", change);
   }
 
   /** The current incarnation of a server: the time between two restarts. */
@@ -540,8 +571,12 @@ class VirtualClock {
     this.#undo.dispose();
   }
 
-  async play(/** @type {ChaosRun} */ run, /** @type {(run: ChaosRun) => unknown} */ play) {
-    [this.#run, this.#now, this.#bits, this.#lastId, this.#timers] = [run, 0, run.seed, 0, []];
+  async play(
+    /** @type {ChaosRun} */ run,
+    /** @type {(run: ChaosRun) => unknown} */ play,
+    /** @type {number} */ chance,
+  ) {
+    [this.#run, this.#now, this.#bits, this.#lastId, this.#timers] = [run, 0, chance, 0, []];
     this.#poolWork.clear();
     this.#hasDoubt = false;
     let isOver = false;
@@ -912,7 +947,8 @@ class Plan {
   tell(/** @type {readonly Name[]} */ fields) {
     this.#buffer += `${fields.join("\t")}\n`;
     // The process may be killed at any time, so it waits until the plan has the line.
-    if (this.isJoined && fields.length > 2) this.ask(["state", fields[1] ?? 0]);
+    if (this.isJoined && fields.length > 2 && fields[0] !== "at")
+      this.ask(["state", fields[1] ?? 0]);
   }
 
   ask(/** @type {readonly Name[]} */ fields) {
@@ -925,14 +961,14 @@ class Plan {
     return reply ? reply.split("\t") : [];
   }
 
-  report(/** @type {number} */ seed, /** @type {unknown} */ error) {
+  report(/** @type {number} */ seed, /** @type {unknown} */ error, /** @type {Name} */ place = "") {
     const causes = new Set([error]);
     // Under Jest, an error of Node.js itself is no instance of the test's Error.
     for (const cause of causes) {
       if (cause instanceof WriteFailed) return cause._crash();
       if (typeof cause === "object" && cause !== null && "cause" in cause) causes.add(cause.cause);
     }
-    this.tell(["error", seed, JSON.stringify(inspect(error))]);
+    this.tell(["error", seed, JSON.stringify(inspect(error)), place]);
   }
 
   close() {

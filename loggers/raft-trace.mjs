@@ -434,7 +434,7 @@ export class WireTrace {
     /** @type {string} */ event,
     /** @type {object} */ value,
   ) {
-    const logged = event === "applied" ? value : typed(value);
+    const logged = event === "sent" || event === "received" ? typed(value) : value;
     return JSON.stringify({ server, [event]: plain(logged, [event], null) });
   }
 

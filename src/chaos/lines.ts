@@ -42,6 +42,9 @@ const DOUBTS = new Map<string | undefined, string>([
 /** None has a reply. */
 export const NOTICES: Readonly<Record<string, Notice>> = {
   log: (run, fields) => void run.log(fields.join("\t"), false),
+  at(run, [milliseconds]) {
+    if (run.recording) run.recording.time = Number(milliseconds);
+  },
   answered: (run, fields) => run.answer(fields.join("\t")),
   error: (run, fields) => run.fail(`had an error:\n${readError(fields)}`),
   real(run, [what, ...fields]) {
@@ -63,8 +66,7 @@ export const NOTICES: Readonly<Record<string, Notice>> = {
 };
 
 /** The text in a line `error`. It is kept even if its JSON is wrong, because no error may be lost. */
-export function readError(fields: readonly string[]): string {
-  const text = fields.join("\t");
+export function readError([text = ""]: readonly string[]): string {
   try {
     return String(JSON.parse(text));
   } catch {

@@ -13,6 +13,8 @@ const OPENING = /^\s*\{\s*"server"\s*:\s*("(?:[^"\\]|\\.)*"|-?\d+)\s*,(?:\s*"seq
 export class Recording {
   /** The trace. */
   readonly file: string;
+  /** By the client's clock, in milliseconds since 1970. Later lines get it. */
+  time: number | undefined;
   readonly #stepsFile: string;
   readonly #counts = new Map<string, number>();
   #lines = "";
@@ -35,13 +37,16 @@ export class Recording {
   addLogged(server: string, text: string): boolean {
     const [opening, name] = OPENING.exec(text) ?? [];
     if (opening === undefined) return false;
-    this.#append(`{"server":${name},"seq":${this.#count(server)},${text.slice(opening.length)}`);
+    const time = this.time === undefined ? "" : `"time":${this.time},`;
+    this.#append(
+      `{"server":${name},"seq":${this.#count(server)},${time}${text.slice(opening.length)}`,
+    );
     return true;
   }
 
   /** Adds a line of the plan's own. */
   add(server: string, fields: object): void {
-    this.#append(JSON.stringify({ server, seq: this.#count(server), ...fields }));
+    this.#append(JSON.stringify({ server, seq: this.#count(server), time: this.time, ...fields }));
   }
 
   /** The size of the trace lets `lockstep check` put the step between the right lines. */

@@ -84,7 +84,7 @@ export class Run {
     this.#logStall();
     if (step?.server === undefined) return step;
 
-    const { kind, server, command } = step;
+    const { kind, server, command, member } = step;
     this.recording?.note(describeStep(step));
     if (kind === "stop" || kind === "unplug") {
       this.#stopped.reset(server);
@@ -92,7 +92,9 @@ export class Run {
     }
     if (command !== undefined) {
       this.#requests.set(command, { kind: kind as RequestKind, server });
-      this.recording?.add(server.name, { chaos: { [kind]: command } });
+      this.recording?.add(server.name, {
+        chaos: member ? { [kind]: member.name, id: command } : { [kind]: command },
+      });
     }
     return step;
   }
@@ -127,12 +129,15 @@ export class Run {
 
   /** Takes what a client has seen. */
   answer(text: string): void {
-    const { id, state = null, refused = false } = parseObject(text, "answer");
+    const { id, state = null, refused = false, unknown = false } = parseObject(text, "answer");
     const request = this.#requests.get(String(id));
     if (request === undefined)
       throw new ClientMistake(`No step has the command ${JSON.stringify(id)}. ${HOW_TO_ANSWER}`);
 
     const { kind, server } = request;
+    if (unknown) return void this.recording?.add(server.name, { chaos: { unknown: id } });
+    if (!Object.hasOwn(this.answers, kind))
+      return void (refused && this.recording?.add(server.name, { chaos: { refused: id } }));
     const isList = Array.isArray(state) && state.every((it) => typeof it === "string");
     if (!refused && (kind === "propose" ? state !== null : !isList))
       throw new ClientMistake(
@@ -237,7 +242,7 @@ const HOW_TO_ANSWER =
 export function describeStep({ kind, server, command, member }: Step): string {
   if (server === undefined) return kind;
   if (kind === "transfer") return `transfer from ${server.name} to ${member?.name}`;
-  const what = command ?? member?.name;
+  const what = member?.name ?? command;
   return what === undefined ? `${kind} ${server.name}` : `${kind} ${what} at ${server.name}`;
 }
 

@@ -2,7 +2,16 @@
 import { suggestion } from "../support/suggest.ts";
 import { isObject } from "../support/unknown.ts";
 
-export const OFFERS = ["compact", "read", "inspect", "members", "transfer", "unplug"] as const;
+export const OFFERS = [
+  "compact",
+  "read",
+  "inspect",
+  "members",
+  "transfer",
+  "unplug",
+  "alone",
+  "retry",
+] as const;
 export type Offer = (typeof OFFERS)[number];
 
 /** No run has more servers. */
@@ -20,6 +29,7 @@ const OPTIONS = [
   "header",
   "check",
   "onlyNetwork",
+  "secondsLeft",
 ];
 const NAMES = ["n1", "n2", "n3", "n4", "n5"];
 const MAX_TOGETHER = 64;
@@ -44,6 +54,8 @@ export interface Settings {
   /** Undefined if the plan chooses how many runs it makes. */
   readonly runs: number | undefined;
   readonly together: number;
+  /** Until the test's runner ends it. */
+  readonly secondsLeft: number;
   readonly clock: Clock;
   readonly offers: readonly Offer[];
   readonly names: readonly string[];
@@ -94,6 +106,7 @@ export function readSettings(options: unknown): Settings {
     // The timers and the chance of a process can serve only one run.
     together: clock === "seeded" ? 1 : mayPlayTogether,
     clock,
+    secondsLeft: typeof options.secondsLeft === "number" ? options.secondsLeft : Infinity,
     offers,
     names: loggedNames.map(String),
     loggedNames,

@@ -58,6 +58,7 @@ export class ChaosTest {
     if (run === undefined && word === "error") return void this.#failWave(readError(fields));
     if (run === undefined) throw new ClientMistake(`This line names no open run: ${line}`);
     if (word === "next") this.#noteActivity(run);
+    if (word === "begin") return `${run.servers.length}\t${run.seed}\t`;
     if (word === "address") return this.#invite(run, fields[0]);
     const question = Object.hasOwn(QUESTIONS, word) ? QUESTIONS[word] : undefined;
     if (question !== undefined) return answerQuestion(run, question, fields);

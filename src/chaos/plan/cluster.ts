@@ -15,7 +15,7 @@ export interface Step {
     | "wait"
     | "add"
     | "remove"
-    | Exclude<Offer, "members">;
+    | Exclude<Offer, "members" | "alone" | "retry">;
   readonly server?: Server;
   /** Of a proposal, or the id of a read or an inspection. */
   readonly command?: string;

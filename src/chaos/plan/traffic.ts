@@ -51,7 +51,12 @@ function* disturbRoles(cluster: Cluster): Steps {
     const member = random.pick(cluster.servers.slice(2));
     member.isRemoved = !member.isRemoved;
     member.wasRemoved = true;
-    yield { kind: member.isRemoved ? "remove" : "add", server, member };
+    yield {
+      kind: member.isRemoved ? "remove" : "add",
+      server,
+      member,
+      command: `m${++cluster.requests}`,
+    };
   }
   if (cluster.isOffered("transfer") && !rates.sparesLeader && happens(random, TRANSFER_RATE))
     yield { kind: "transfer", server, member: random.pick(cluster.others(server)) };

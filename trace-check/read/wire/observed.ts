@@ -3,6 +3,7 @@ import { FormatError } from "../../../src/trace/error.ts";
 import { isObject } from "../../kernel/read/json.ts";
 
 const REQUESTS = ["propose", "read", "inspect"] as const;
+const CHANGES = ["add", "remove"] as const;
 
 /** The ways in which a Raft can fail to make progress. */
 export const STALLS = [
@@ -18,21 +19,34 @@ export const STALLS = [
 
 export type StallName = (typeof STALLS)[number];
 export type RequestKind = (typeof REQUESTS)[number];
+export type ChangeKind = (typeof CHANGES)[number];
 
 /** The id of a proposal is its command. */
 export type Observation =
   | { readonly is: "request"; readonly id: string; readonly kind: RequestKind }
   | { readonly is: "answer"; readonly id: string; readonly state: readonly string[] | undefined }
   | { readonly is: "rejection"; readonly id: string }
+  /** It has ended with an error. A command may still run. */
+  | { readonly is: "unknown"; readonly id: string }
+  | {
+      readonly is: "change";
+      readonly id: string;
+      readonly kind: ChangeKind;
+      readonly member: string;
+    }
   | { readonly is: "stall"; readonly name: StallName; readonly text: string };
 
 /** @throws FormatError */
 export function readObservation(value: unknown): Observation {
   const fields = isObject(value) ? value : {};
-  const { answered, state, refused, stalled, text } = fields;
+  const { id, answered, state, refused, unknown, stalled, text } = fields;
   const kind = REQUESTS.find((it) => typeof fields[it] === "string");
   if (kind !== undefined) return { is: "request", id: fields[kind] as string, kind };
   if (typeof refused === "string") return { is: "rejection", id: refused };
+  if (typeof unknown === "string") return { is: "unknown", id: unknown };
+  const change = CHANGES.find((it) => typeof fields[it] === "string");
+  if (change !== undefined && typeof id === "string")
+    return { is: "change", id, kind: change, member: fields[change] as string };
 
   const isState = Array.isArray(state) && state.every((it) => typeof it === "string");
   if (typeof answered === "string" && (isState || state === undefined))

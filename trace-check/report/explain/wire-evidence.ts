@@ -127,6 +127,8 @@ function eventText(event: WireEvent): string {
 function describeObservation(server: string, it: Observation): string {
   if (it.is === "stall") return `the test gave up on ${server}`;
   if (it.is === "rejection") return `${server} rejected ${it.id}`;
+  if (it.is === "unknown") return `${server} ended ${it.id} with an error`;
+  if (it.is === "change") return `a client asked ${server} to ${it.kind} ${it.member}`;
   if (it.is === "request") return `a client asked ${server} to ${it.kind}: ${it.id}`;
   if (it.state === undefined) return `${server} acknowledged ${it.id}`;
   const last = it.state.length === 0 ? "" : `, the last of them ${it.state.at(-1)}`;

@@ -6,7 +6,7 @@
 import { counted } from "../../../src/support/counted.ts";
 import { FormatError } from "../../../src/trace/error.ts";
 import type { At, ObservedEvent, WireEvent } from "../../read/wire/format.ts";
-import type { RequestKind } from "../../read/wire/observed.ts";
+import type { ChangeKind, RequestKind } from "../../read/wire/observed.ts";
 import type { Findings } from "./findings.ts";
 import type { ServiceRuleName } from "./service-rules.ts";
 
@@ -15,7 +15,7 @@ const LAST_TERM = Number.MAX_SAFE_INTEGER;
 
 interface Request {
   readonly id: string;
-  readonly kind: RequestKind;
+  readonly kind: RequestKind | ChangeKind;
   readonly server: string;
   readonly asked: At;
   answered?: At;
@@ -40,7 +40,7 @@ class History {
     this.#findings = findings;
   }
 
-  ask(id: string, kind: RequestKind, { at, server }: ObservedEvent): void {
+  ask(id: string, kind: Request["kind"], { at, server }: ObservedEvent): void {
     if (this.#requests.has(id))
       throw new FormatError("chaos", `${id} is asked twice`, "Give each request an id of its own");
     const request = { id, kind, server, asked: at };
@@ -182,7 +182,8 @@ export class Service {
     if (it.is === "request") history.ask(it.id, it.kind, event);
     else if (it.is === "answer") history.answer(it.id, it.state, at);
     else if (it.is === "rejection") history.reject(it.id, at);
-    else {
+    else if (it.is === "change") history.ask(it.id, it.kind, event);
+    else if (it.is === "stall") {
       const evidence = Object.values(this.#lastMessages.get(server) ?? {});
       this.#findings.add({
         rule: it.name,
