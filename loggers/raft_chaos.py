@@ -11,15 +11,17 @@
         chaos_test(play, ordered=False, virtual=True)
 
 Log to run.trace, and pass each message through run.arrivals or run.call. Lockstep's docs/chaos.md
-has the rest. A Raft with threads leaves out `async` and `virtual`, and any thread may call a run. The plan and the verdict are in lockstep.mjs, which this file
-starts: see loggers/chaos-protocol.md.
+has the rest. A Raft with threads leaves out `async` and `virtual`, and any thread may call a run.
+The plan and the verdict are in lockstep.mjs, which this file starts: see loggers/chaos-protocol.md.
 
 Copy this file beside raft_trace.py; it needs nothing else but Python 3.15 and Node.js.
 """
 
 import asyncio
 import collections
+import concurrent.futures
 import contextlib
+import dis
 import inspect
 import json
 import os
@@ -33,6 +35,7 @@ import sys
 import threading
 import time
 import traceback
+import weakref
 
 if __package__:
     from .raft_trace import Life, _json_line, _message, _NotWhole, _plain
@@ -42,7 +45,7 @@ else:
 __all__ = ["chaos_test", "join", "ChaosRun", "Step", "WriteFailed"]
 
 Step = collections.namedtuple("Step", "kind server command member", defaults=[None] * 3)
-Step.__doc__ = """What the test does next. A request of a client has a command. "add", "remove" and "transfer" have a member."""
+Step.__doc__ = """What the test does next. A request has a command. "add", "remove" and "transfer" have a member."""
 
 # The three numbers of a server in the plan's state.
 _ASKS, _REACHABLE, _WRITE = range(3)
@@ -69,7 +72,7 @@ class _Blocked(BaseException):
 
 
 def chaos_test(play, *, ordered, names=("n1", "n2", "n3", "n4", "n5"), **options):
-    """Calls play(run) for each seed. It raises an AssertionError at the first red run.
+    """Calls play(run) for each seed. It raises an AssertionError if the test is red.
 
     play: takes all steps of a ChaosRun. It may be `async`.
     ordered: whether each link keeps its order and repeats nothing, as one TCP connection does.
@@ -78,12 +81,15 @@ def chaos_test(play, *, ordered, names=("n1", "n2", "n3", "n4", "n5"), **options
     runs: the seeds are 1 to this number. LOCKSTEP_SEEDS=7 or LOCKSTEP_FOR=10m replaces them.
     together: how many runs play at the same time, each in its own thread. With virtual=True, only one does.
     offers: the further steps that the test can take, such as ["read", "inspect"].
-    names: of five servers. A run uses the first three, four or five.
+    names: of five servers. A run uses the first ones.
     header: more fields for the header of each trace, such as {"firstIndex": 0}.
     check: more arguments for `lockstep check`, such as ["--mapping", "raft.mapping"].
     """
     __tracebackhide__ = True
     given = {name: value for name, value in options.items() if value is not None}
+    # pytest-timeout ends a test by this timer.
+    if hasattr(signal, "getitimer") and (seconds := signal.getitimer(signal.ITIMER_REAL)[0]):
+        given["secondsLeft"] = seconds
     first_line = json.dumps({"ordered": ordered, "names": _plain(list(names)), **given}, default=_to_json)
     pipes = dict.fromkeys(["stdin", "stdout", "stderr"], subprocess.PIPE)
     is_virtual = options.get("virtual") is True
@@ -97,7 +103,10 @@ def chaos_test(play, *, ordered, names=("n1", "n2", "n3", "n4", "n5"), **options
             plan.tell(first_line)
             while fields := plan.ask("runs"):
                 sizes = zip(fields[::2], fields[1::2])
-                waves.play(play, [ChaosRun(plan, int(seed), list(names)[: int(size)], ordered) for seed, size in sizes])
+                runs = [ChaosRun(plan, int(seed), list(names)[: int(size)], ordered) for seed, size in sizes]
+                for run in runs:
+                    run._begin()
+                waves.play(play, runs)
         finally:
             report = waves.end()
     if child.returncode != 0 or not report:
@@ -117,26 +126,34 @@ def join(address):
     if not (fields := plan.ask("join", key)):
         raise RuntimeError("The chaos test does not know this address. Ask for a new one at each start.")
     run = ChaosRun(plan, int(fields[0]), fields[3:], fields[2] == "1")
+    run._begin()
     run._ask("state")
-    threading.excepthook = lambda ended: run.report(ended.exc_value)
+    report = lambda error: run.report(error, run.servers[int(fields[1])])
+    threading.excepthook = lambda ended: report(ended.exc_value)
     with contextlib.suppress(RuntimeError):
         loop = asyncio.get_running_loop()
         # The process will be killed, so a failed task cannot wait for the end.
-        _watch_tasks(loop, run.report, lambda task: loop.call_later(0.01, _report_unseen, task, run.report))
+        _watch_tasks(loop, report, lambda task: loop.call_later(0.01, _report_unseen, task, report))
     return run
 
 
 class ChaosRun:
-    """One cluster under the faults of one seed. chaos_test makes it. It has `seed`, `servers` and `trace`."""
+    """One cluster under the faults of one seed. chaos_test makes it.
+
+    It has `seed`, `trace`, `servers`, and `voters`: those servers that are in the first configuration.
+    """
 
     def __init__(self, plan, seed, servers, ordered):
-        self.seed, self.servers, self.trace = seed, servers, _Trace(self)
+        self.seed, self.servers, self.voters, self.trace = seed, servers, servers, _Trace(self)
+        self._chance, self._told_time = seed, None
         self._plan, self._lock, self._is_ordered = plan, plan.lock, ordered
         self._places = {str(name): place for place, name in enumerate(servers)}
         # Empty before the first step, and after the run.
         self._state, self._is_over, self._steps, self._needs_loop = [], False, 0, None
         self._held, self._started, self._used = collections.defaultdict(list), set(), set()
         self._writes, self._turns, self._receipts = (collections.Counter() for _ in range(3))
+        # By a receiver's place: the future reply of each call that waits for its handler.
+        self._open_calls = collections.defaultdict(dict)
 
     def steps(self):
         """The steps, in order. Finish each before you ask for the next. It logs the restarts."""
@@ -153,6 +170,8 @@ class ChaosRun:
                     self._start(int(server))
             server, member = (self.servers[int(place)] if place else None for place in (server, member))
             yield Step(kind, server, command or None, member)
+            if kind in ("stop", "unplug"):
+                self._fail_calls(server)
 
     def answered(self, command, state=None):
         """Reports the success of a step "propose". For "read" and "inspect", add the list of the applied commands."""
@@ -160,8 +179,16 @@ class ChaosRun:
         self._tell("answered", json.dumps({"id": command, **shown}, default=_to_json))
 
     def refused(self, command):
-        """Reports that the command of a step "propose" will never run."""
+        """Reports that the command of a step "propose", "add" or "remove" will never run."""
         self._tell("answered", json.dumps({"id": command, "refused": True}))
+
+    def unknown(self, command):
+        """Reports that a proposal or a read has ended with an error, such as a timeout. It may still run."""
+        self._tell("answered", json.dumps({"id": command, "unknown": True}))
+
+    def note(self, server, text):
+        """Writes a text into the trace, such as a line of your Raft's own log. The check ignores it."""
+        self.trace._log(server, "note", lambda: str(text))
 
     def arrivals(self, sender, receiver, message):
         """What the receiver gets now: nothing, this message, or older ones too, also of other senders.
@@ -175,14 +202,21 @@ class ChaosRun:
 
         deliver() gives the request to the receiver, and returns the reply or None. It may run twice, or
         after this call has failed. wait() takes as long as the step "wait".
+
+        For a Raft that replies by callback, deliver() returns a concurrent.futures.Future of the reply.
+        The call fails if that is cancelled, or if the receiver stops first.
         """
         own, reply = [deliver], None
         for each in self._arrive("calls", sender, receiver, own):
             try:
                 answer = _require_plain(each[0](), "call_async")
+                if isinstance(answer, concurrent.futures.Future):
+                    answer = self._follow(receiver, answer)
                 reply = answer if each is own else reply
             except Exception as error:
-                self.report(error)
+                self.report(error, receiver)
+        if isinstance(reply, concurrent.futures.Future):
+            reply = reply.result()
         reply, waits = self._return(sender, receiver, reply)
         for _ in waits:
             _require_plain(wait(), "call_async")
@@ -195,14 +229,14 @@ class ChaosRun:
             try:
                 return await each[0]()
             except Exception as error:
-                self.report(error)
+                self.report(error, receiver)
 
-        own = [deliver]
-        due = self._arrive("calls", sender, receiver, own)
-        # A request goes on if its caller is cancelled.
-        replies = await asyncio.shield(asyncio.gather(*map(attempt, due)))
-        reply = next((answer for each, answer in zip(due, replies) if each is own), None)
-        reply, waits = self._return(sender, receiver, reply)
+        own, answer = [deliver], None
+        for each in self._arrive("calls", sender, receiver, own):
+            # A request goes on if its caller is cancelled.
+            handled = self._follow(receiver, asyncio.create_task(attempt(each)))
+            answer = handled if each is own else answer
+        reply, waits = self._return(sender, receiver, answer and await asyncio.wrap_future(answer))
         for _ in waits:
             await wait()
         return reply
@@ -221,13 +255,27 @@ class ChaosRun:
         for _ in range(self._begin_write(server, may_fail, True)):
             await wait()
 
-    def report(self, error):
-        """Fails the test with an error that you have caught. A WriteFailed only stops its server."""
-        _report(self._plan, 0 if self._is_over else self.seed, error)
+    def report(self, error, server=None):
+        """Fails the test with an error that you have caught. Name its server, if you know it.
+
+        A WriteFailed only stops its server, also inside a group or as the cause of another error.
+        """
+        place = [] if server is None else [self._find(server)]
+        for text in _stop_or_describe(error):
+            with self._lock:
+                if not self._tell("error", text, *place):
+                    self._plan.tell("error", 0, text)
+                self._plan.flush()
 
     def address(self, server):
         """In the step "start": the text that the server's new process gives to `join`."""
         return (self._ask("address", self._find(server)) or [""])[0]
+
+    def _begin(self):
+        voters, chance, text = self._plan.ask("begin", self.seed) or [len(self.servers), self.seed, ""]
+        self.voters, self._chance = self.servers[: int(voters)], int(chance)
+        if text:
+            _say(text)
 
     def _play(self, play, clock):
         try:
@@ -240,6 +288,30 @@ class ChaosRun:
         finally:
             with self._lock:
                 self._state, self._is_over = [], True
+
+    def _follow(self, receiver, handler):
+        """The future reply of a future handler. It is None if that fails, or if its server stops."""
+        reply, calls = concurrent.futures.Future(), self._open_calls[self._find(receiver)]
+
+        def finish(_):
+            with self._lock:
+                calls.pop(reply, None)
+            error = None if handler.cancelled() else handler.exception()
+            if error is not None:
+                self.report(error, receiver)
+            _settle(reply, None if handler.cancelled() or error is not None else handler.result())
+
+        with self._lock:
+            # The event loop has only a weak reference to a task.
+            calls[reply] = handler
+        handler.add_done_callback(finish)
+        return reply
+
+    def _fail_calls(self, server):
+        with self._lock:
+            replies = list(self._open_calls[self._find(server)])
+        for reply in replies:
+            _settle(reply, None)
 
     def _return(self, caller, callee, reply):
         """The reply, or None if it is lost. And one item for each wait before the caller knows."""
@@ -323,10 +395,20 @@ class ChaosRun:
 
     def _tell(self, word, *fields):
         with self._lock:
+            self._tell_time(word)
             return not self._is_over and self._plan.tell(word, self.seed, *fields)
+
+    def _tell_time(self, word):
+        if self._is_over or word not in ("log", "send", "answered", "error"):
+            return
+        seconds = time.time() if self._needs_loop is None else _FIRST_DATE + self._needs_loop.now
+        if (now := int(seconds * 1000)) != self._told_time:
+            self._told_time = now
+            self._plan.tell("at", self.seed, now)
 
     def _ask(self, word, *fields, results=1):
         with self._lock:
+            self._tell_time(word)
             reply = [] if self._is_over else self._plan.ask(word, self.seed, *fields)
             self._state = reply[results:]
             return reply[:results]
@@ -354,6 +436,10 @@ class _Trace:
         """Logs a digest of the state machine after this index. Equal states need equal digests."""
         return self._log(server, "applied", lambda: _plain({"index": index, "stateDigest": digest}, ("applied",)))
 
+    def stored(self, server, change):
+        """Logs what a write has made durable. Call it after the flush, and before the Raft hears of it."""
+        return self._log(server, "stored", lambda: _plain(change, ("stored",)))
+
     def life(self, server):
         """The current incarnation of a server."""
         return Life(server, self._lives[str(server)])
@@ -375,7 +461,7 @@ class _Trace:
                 line = _json_line({"server": _plain(name), event: encode()})
             except _NotWhole as error:
                 # The Raft may catch it.
-                self._run.report(error)
+                self._run.report(error, name)
                 raise
             return self._run._log(name, event, line[:-1].decode())
 
@@ -383,26 +469,53 @@ class _Trace:
 class _Plan:
     """The lines to the plan. After its exit, each reply is empty."""
 
+    alive = weakref.WeakSet()
+
     def __init__(self, replies, lines, is_joined=False):
         self.lock, self.is_joined, self._replies, self._lines = threading.RLock(), is_joined, replies, lines
+        _Plan.alive.add(self)
 
-    def tell(self, *fields, flush=False):
+    @staticmethod
+    def leave_all():
+        """A forked worker would keep the plan's input open, and could write the buffered lines again."""
+        for plan in _Plan.alive:
+            with open(os.devnull, "r+b") as nothing:
+                os.dup2(nothing.fileno(), plan._lines.fileno())
+                os.dup2(nothing.fileno(), plan._replies.fileno())
+        _Plan.alive.clear()
+
+    def tell(self, *fields):
         with self.lock, contextlib.suppress(OSError, ValueError):
             self._lines.write("\t".join(map(str, fields)).encode() + b"\n")
-            if flush or self.is_joined:
-                self._lines.flush()
+            return not self.is_joined or self.flush()
+        return False
+
+    def flush(self):
+        with self.lock, contextlib.suppress(OSError, ValueError):
+            self._lines.flush()
             return True
         return False
 
     def ask(self, *fields):
         with self.lock, contextlib.suppress(OSError):
-            reply = self.tell(*fields, flush=True) and self._replies.readline().decode().rstrip("\n")
+            reply = self.tell(*fields) and self.flush() and self._replies.readline().decode().rstrip("\n")
             return reply.split("\t") if reply else []
         return []
 
+    def report(self, error):
+        """For an error whose run is unknown."""
+        for text in _stop_or_describe(error):
+            self.tell("error", 0, text)
+            self.flush()
+
     def close(self):
+        _Plan.alive.discard(self)
         with self.lock, contextlib.suppress(OSError):
             self._lines.close()
+
+
+if hasattr(os, "register_at_fork"):
+    os.register_at_fork(after_in_child=_Plan.leave_all)
 
 
 class _Waves:
@@ -412,7 +525,7 @@ class _Waves:
         self._clock = clock
         self._plan, self._report, self._has_exited = plan, b"", False
         self._is_playing, self._changed = False, threading.Condition()
-        self._hook, threading.excepthook = threading.excepthook, lambda ended: _report(plan, 0, ended.exc_value)
+        self._hook, threading.excepthook = threading.excepthook, lambda ended: plan.report(ended.exc_value)
         self._watcher = threading.Thread(target=self._watch, args=[errors], daemon=True)
         self._watcher.start()
 
@@ -557,7 +670,7 @@ class _VirtualTime(contextlib.ExitStack):
         return self
 
     def play(self, run, play):
-        random.seed(run.seed)
+        random.seed(run._chance)
         self._thread, self._loop = threading.current_thread(), _VirtualLoop(run)
         run._needs_loop = self._loop
         self._tell_real_call()
@@ -630,7 +743,7 @@ def _watch_tasks(loop, report, on_failure):
     def note_end(task):
         if task._exception is not None:
             on_failure(task)
-            if _find_failed_write(task._exception):
+            if all(isinstance(each, WriteFailed) for each in _split(task._exception)):
                 report(task._exception)
 
     class Task(asyncio.Task):
@@ -658,18 +771,52 @@ def _require_plain(result, other):
     return result
 
 
-def _find_failed_write(error):
-    while error is not None and not isinstance(error, WriteFailed):
-        error = error.__cause__ or error.__context__
-    return error
+def _settle(future, result):
+    with contextlib.suppress(concurrent.futures.InvalidStateError):
+        future.set_result(result)
 
 
-def _report(plan, seed, error):
-    if cause := _find_failed_write(error):
-        cause._run._ask("crash", cause._run._find(cause.server))
-    else:
-        text = "".join(traceback.format_exception(error))
-        plan.tell("error", seed, json.dumps(text))
+def _split(error, outer=()):
+    """The errors in this one. A WriteFailed stands for each error that only wraps it."""
+    if isinstance(error, WriteFailed) or any(error is each for each in outer):
+        return [error]
+    if isinstance(error, BaseExceptionGroup):
+        return [part for member in error.exceptions for part in _split(member, (*outer, error))]
+    cause = error.__cause__ or (error.__context__ if _replaces_its_context(error) else None)
+    parts = [] if cause is None else _split(cause, (*outer, error))
+    return parts if any(isinstance(each, WriteFailed) for each in parts) else [error]
+
+
+def _replaces_its_context(error):
+    """Whether the `except` that has caught an error raises this one on purpose. Its bugs have a context too."""
+    caught, last = error.__context__ and error.__context__.__traceback__, error.__traceback__
+    if caught is None or last is None or isinstance(error, AssertionError):
+        return False
+    while last.tb_next is not None:
+        last = last.tb_next
+    return last.tb_frame is caught.tb_frame and dis.opname[last.tb_frame.f_code.co_code[last.tb_lasti]] == "RAISE_VARARGS"
+
+
+def _stop_or_describe(error):
+    """Stops the server of each failed write in an error, and gives the JSON of each other error in it."""
+    texts = []
+    for each in [] if error is None else _split(error):
+        if isinstance(each, WriteFailed):
+            each._run._ask("crash", each._run._find(each.server))
+        else:
+            # The plan names the cause by the first line.
+            title = f"{type(each).__name__}: {each}".partition("\n")[0].removesuffix(": ")
+            texts.append(json.dumps(f"{title}\n{''.join(traceback.format_exception(each))}"))
+    return texts
+
+
+def _say(text):
+    """Prints a line at once. pytest would keep it until the end of the test."""
+    frames = (frame for frame, _ in traceback.walk_stack(sys._getframe()))
+    item = next((it.f_locals.get("pyfuncitem") for it in frames if it.f_code.co_name == "pytest_pyfunc_call"), None)
+    capture = item and item.config.pluginmanager.getplugin("capturemanager")
+    with capture.global_and_fixture_disabled() if capture else contextlib.nullcontext():
+        print(text, file=sys.__stderr__, flush=True)
 
 
 def _to_json(value):
