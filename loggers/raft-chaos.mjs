@@ -58,7 +58,7 @@ export class WriteFailed extends Error {
 }
 
 /**
- * Awaits `play(run)` for each seed. It rejects at the first red run.
+ * Awaits `play(run)` for each seed. It rejects if the test is red.
  *
  * - `ordered`: whether each link keeps its order and repeats nothing, as one TCP connection does.
  * - `virtual`: true gives each run a simulated clock and seeded chance, so a seed repeats exactly.
@@ -66,7 +66,7 @@ export class WriteFailed extends Error {
  * - `runs`: the seeds are 1 to this number. LOCKSTEP_SEEDS=7 or LOCKSTEP_FOR=10m replaces them.
  * - `together`: how many runs play at the same time. With `virtual: true`, only one does.
  * - `offers`: the further steps that the test can take, such as `["read", "inspect"]`.
- * - `names`: of five servers. A run uses the first three, four or five, as texts.
+ * - `names`: of five servers. A run uses the first ones, as texts.
  * - `header`: more fields for the header of each trace, such as `{ firstIndex: 0 }`.
  * - `check`: more arguments for `lockstep check`, such as `["--mapping", "raft.mapping"]`.
  */
@@ -75,7 +75,8 @@ export async function chaosTest(
   /** @type {(run: ChaosRun) => unknown} */ play,
 ) {
   const names = [...(options.names ?? ["n1", "n2", "n3", "n4", "n5"])].map(String);
-  const firstLine = JSON.stringify({ ...options, names });
+  const { signal, secondsLeft } = findTimeLimit();
+  const firstLine = JSON.stringify({ ...options, names, secondsLeft });
   const program = findLockstep();
   const plan = new Plan({ program });
   const restore = takeUncaught((error) => plan.report(0, error));
@@ -86,6 +87,15 @@ export async function chaosTest(
   };
   REAL_PROCESS.on("exit", failAtExit);
   const clock = options.virtual === true ? new VirtualClock() : undefined;
+  const undo = new DisposableStack();
+  undo.defer(() => {
+    clock?.end();
+    REAL_PROCESS.off("exit", failAtExit);
+    restore();
+    plan.close();
+  });
+  // After its timeout, the runner begins the next test at once.
+  signal?.addEventListener("abort", () => undo.dispose());
   try {
     plan.tell([firstLine]);
     for (let fields = plan.ask(["runs"]); fields.length > 0; fields = plan.ask(["runs"])) {
@@ -97,10 +107,7 @@ export async function chaosTest(
       await Promise.race([Promise.all(runs.map((run) => run._play(play, clock))), plan.exit]);
     }
   } finally {
-    clock?.end();
-    REAL_PROCESS.off("exit", failAtExit);
-    restore();
-    plan.close();
+    undo.dispose();
   }
   const { status, report } = await plan.exit;
   if (report === "")
@@ -109,16 +116,24 @@ export async function chaosTest(
   console.log(report.trimEnd());
 }
 
+/** The limit of the present test of Vitest. Other runners do not show theirs. */
+function findTimeLimit() {
+  const test = Reflect.get(globalThis, "__vitest_worker__")?.current;
+  const left = test?.result?.startTime + test?.timeout - Date.now();
+  const /** @type {AbortSignal | undefined} */ signal = test?.context?.signal;
+  return { signal, secondsLeft: test?.timeout > 0 && left > 0 ? left / 1000 : undefined };
+}
+
 /** The run, for a server in a process of its own. `address` is from `run.address(server)`. */
 export function join(/** @type {string} */ address) {
   const [port, key = ""] = address.split(":");
   const plan = new Plan({ port: Number(port) });
-  const [seed, , ordered, ...servers] = plan.ask(["join", key]);
+  const [seed, place, ordered, ...servers] = plan.ask(["join", key]);
   if (seed === undefined)
     throw new Error("The chaos test does not know this address. Ask for a new one at each start.");
   const run = new ChaosRun(plan, Number(seed), servers, ordered === "1");
   run._ask("state");
-  takeUncaught((error) => run.report(error));
+  takeUncaught((error) => run.report(error, servers[Number(place)]));
   return run;
 }
 
@@ -140,6 +155,8 @@ export class ChaosRun {
   #state = [];
   /** By queue: each message that is on its way, and the time at which it is due. */
   #held = new Map();
+  /** How to end each call that waits for its handler, and the place of its receiver. */
+  #openCalls = new Map();
   #started = new Set();
   #used = new Set();
   /** @type {Record<"writes" | "turns" | "receipts", number[]>} */
@@ -168,6 +185,7 @@ export class ChaosRun {
       this._steps++;
       if (word === "start") this.#start(Number(place));
       yield { kind: toKind(word), server: nameAt(place), command, member: nameAt(member) };
+      if (word === "stop" || word === "unplug") this.#failCalls(Number(place));
     }
   }
 
@@ -208,6 +226,7 @@ export class ChaosRun {
    * Makes a call that waits for its reply. It gives the reply, or undefined if the call has failed.
    * `deliver` gives the request to the receiver, and gives the reply or undefined. It may run twice,
    * or after this call has failed. `wait` takes as long as the step "wait".
+   * A promise of the reply holds up no other call. This one fails if the receiver stops first.
    * @template Reply
    */
   async call(
@@ -219,7 +238,12 @@ export class ChaosRun {
     let /** @type {Promise<Reply | undefined> | undefined} */ answer;
     const attempt = async () => deliver();
     const own = () => {
-      answer = attempt().catch((error) => void this.report(error, receiver));
+      answer = new Promise((end) => {
+        this.#openCalls.set(end, this.#find(receiver));
+        attempt()
+          .then(end, (error) => end(void this.report(error, receiver)))
+          .finally(() => this.#openCalls.delete(end));
+      });
     };
     for (const each of this.#arrive("calls", sender, receiver, own)) each();
     const reply = await answer;
@@ -251,7 +275,8 @@ export class ChaosRun {
   /** Fails the run with an error that you have caught. A WriteFailed only stops its server. */
   report(/** @type {unknown} */ error, /** @type {Who | undefined} */ server = undefined) {
     this.#tellTime();
-    this.#plan.report(this.#isOver ? 0 : this.seed, error, server && this.#find(server));
+    const place = server === undefined ? -1 : this.servers.indexOf(nameOf(server));
+    this.#plan.report(this.#isOver ? 0 : this.seed, error, place < 0 ? "" : place);
   }
 
   /** In the step "start": the text that the server's new process gives to `join`. */
@@ -307,6 +332,11 @@ export class ChaosRun {
     const now = Date.now();
     if (now !== this.#time && !this.#isOver) this.#plan.tell(["at", this.seed, now]);
     this.#time = now;
+  }
+
+  #failCalls(/** @type {number} */ place) {
+    for (const [end, receiver] of this.#openCalls)
+      if (receiver === place && this.#openCalls.delete(end)) end(undefined);
   }
 
   #start(/** @type {number} */ place) {
@@ -440,7 +470,7 @@ class ChaosTrace {
       return this.#run._log(server, event, WireTrace._writeLine(server, event, value));
     } catch (error) {
       // The Raft may catch it.
-      this.#run.report(error);
+      this.#run.report(error, server);
       throw error;
     }
   }
@@ -962,13 +992,11 @@ class Plan {
   }
 
   report(/** @type {number} */ seed, /** @type {unknown} */ error, /** @type {Name} */ place = "") {
-    const causes = new Set([error]);
-    // Under Jest, an error of Node.js itself is no instance of the test's Error.
-    for (const cause of causes) {
-      if (cause instanceof WriteFailed) return cause._crash();
-      if (typeof cause === "object" && cause !== null && "cause" in cause) causes.add(cause.cause);
-    }
-    this.tell(["error", seed, JSON.stringify(inspect(error)), place]);
+    for (const each of splitError(error))
+      if (each instanceof WriteFailed) each._crash();
+      else this.tell(["error", seed, JSON.stringify(describeError(each)), place]);
+    // The error may block the step, and then no question follows.
+    if (!this.#hasExited) this.#flush();
   }
 
   close() {
@@ -1013,6 +1041,38 @@ class Plan {
     Atomics.wait(this.#signal, 0, this.#replies++);
     return receiveMessageOnPort(this.#lines)?.message;
   }
+}
+
+/**
+ * The errors in this one. A WriteFailed stands for each error that only wraps it. It goes by names,
+ * because under Jest an error of Node.js itself is no instance of the test's Error.
+ */
+function splitError(/** @type {any} */ error, /** @type {readonly unknown[]} */ outer = []) {
+  const /** @type {unknown[]} */ whole = [error];
+  if (error instanceof WriteFailed || outer.includes(error)) return whole;
+  const /** @type {(inner: unknown) => unknown[]} */ split = (inner) =>
+      splitError(inner, [...outer, error]);
+  const /** @type {unknown[]} */ members = listMembers(error).flatMap(split);
+  const causes = error?.cause === undefined ? [] : split(error.cause);
+  const wrapsWrite = causes.some((it) => it instanceof WriteFailed);
+  if (members.length > 0) return [...members, ...causes];
+  return wrapsWrite ? causes : whole;
+}
+
+function listMembers(/** @type {any} */ error) {
+  if (error?.name === "SuppressedError") return [error.suppressed, error.error];
+  return Array.isArray(error?.errors) && error.errors.some(isError) ? error.errors : [];
+}
+
+function isError(/** @type {any} */ value) {
+  return typeof value?.stack === "string";
+}
+
+/** The plan names the cause by the first line, and a stack may begin with something else. */
+function describeError(/** @type {any} */ error) {
+  const text = inspect(error);
+  const title = isError(error) ? `${error.name}: ${error.message}`.split("\n")[0] : "";
+  return text.startsWith(title ?? "") ? text : `${title}\n${text}`;
 }
 
 /** A test runner's own listener would fail the test for a WriteFailed. Returns how to undo this. */

@@ -126,7 +126,6 @@ def join(address):
     if not (fields := plan.ask("join", key)):
         raise RuntimeError("The chaos test does not know this address. Ask for a new one at each start.")
     run = ChaosRun(plan, int(fields[0]), fields[3:], fields[2] == "1")
-    run._begin()
     run._ask("state")
     report = lambda error: run.report(error, run.servers[int(fields[1])])
     threading.excepthook = lambda ended: report(ended.exc_value)
@@ -141,10 +140,11 @@ class ChaosRun:
     """One cluster under the faults of one seed. chaos_test makes it.
 
     It has `seed`, `trace`, `servers`, and `voters`: those servers that are in the first configuration.
+    A run from `join` has no `voters`, so give them to the process with its address.
     """
 
     def __init__(self, plan, seed, servers, ordered):
-        self.seed, self.servers, self.voters, self.trace = seed, servers, servers, _Trace(self)
+        self.seed, self.servers, self.voters, self.trace = seed, servers, None, _Trace(self)
         self._chance, self._told_time = seed, None
         self._plan, self._lock, self._is_ordered = plan, plan.lock, ordered
         self._places = {str(name): place for place, name in enumerate(servers)}

@@ -1,7 +1,7 @@
 /** Each place of docs/chaos.md in which a Raft in JavaScript can have an error, under each runner. */
 import { join } from "node:path";
 import { ROOT } from "../../../docs/documents.ts";
-import type { ErrorRow } from "./row.ts";
+import { type ErrorRow, ONLY_STOPS } from "./row.ts";
 
 const OPENING = `
 import { chaosTest } from "./raft-chaos.mjs";
@@ -43,9 +43,46 @@ const BLOCKED = {
 };
 const SLEEPS = "Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);";
 
+/** `wrapped` is an expression with each failed write as `error`. */
+const afterFailedWrite = (wrapped: string) => `for (const { kind } of run.steps())
+  try {
+    if (kind === "wait") run.beforeWrite("n1");
+  } catch (error) {
+    console.log("a write has failed");
+    run.report(${wrapped});
+  }`;
+
+const BUG = 'new Error("the planted bug")';
+const WITH_FAILED_WRITE = {
+  "an AggregateError with a failed write": `new AggregateError([error, ${BUG}])`,
+  "an AggregateError whose cause is a failed write": `new AggregateError([${BUG}], "", { cause: error })`,
+  "a disposal after a failed write": `new SuppressedError(${BUG}, error)`,
+  "an error that a failed write suppresses": `new SuppressedError(error, ${BUG})`,
+};
+const WRAPPED_WRITE =
+  'new SuppressedError(new AggregateError([error]), new Error("no room", { cause: error }))';
+
+/** The chaos test outlasts its limit. The next test fails with the clock that it sees. */
+const TIMES_OUT = `${OPENING}
+const play = async (run) => { for (;;) await new Promise((done) => setTimeout(done, 0.001)); };
+test("chaos", { timeout: 1 }, () => chaosTest({ ordered: false, virtual: true }, play));
+test("next", () => { throw new Error(\`The clock is \${Date.now() >= Date.UTC(2030, 0) && Date.now() < Date.UTC(2030, 0, 2) ? "virtual" : "real"}.\`); });`;
+
 export const JAVASCRIPT: readonly ErrorRow[] = [
   ...listRows(NODE),
   ...listRows(VITEST),
+  ...Object.entries(WITH_FAILED_WRITE).map(([place, wrapped]) =>
+    toRow(place, afterFailedWrite(wrapped), NODE),
+  ),
+  {
+    ...toRow("no Raft, and a wrapped failed write", afterFailedWrite(WRAPPED_WRITE), NODE),
+    says: ONLY_STOPS,
+  },
+  {
+    ...toRow("a timeout in virtual time", "", VITEST),
+    files: { "it.test.mjs": TIMES_OUT, "package.json": "{}" },
+    says: /Test timed out.*Error: The clock is real/s,
+  },
   { ...toRow("an exit with 0", "process.exit(0);", NODE), says: /ended before the last run/ },
   {
     ...toRow("a step that blocks", "run.steps().next(); await new Promise(() => {});", NODE),

@@ -1,8 +1,8 @@
 /** Each place of docs/chaos.md in which a Raft in Python can have an error, under each runner. */
-import type { ErrorRow } from "./row.ts";
+import { type ErrorRow, ONLY_STOPS } from "./row.ts";
 
 const OPENING = `
-import asyncio, concurrent.futures, subprocess, sys, threading, unittest
+import asyncio, concurrent.futures, multiprocessing, subprocess, sys, threading, unittest
 from raft_chaos import chaos_test
 
 def crash():
@@ -81,12 +81,51 @@ const inProcess = (code: string) => `def play(run):
             code = """import asyncio, raft_chaos, sys\n${code}"""
             subprocess.run([sys.executable, "-c", code, run.address("n1")])`;
 
+/** `handler` gets each failed write as `error`. */
+const afterFailedWrite = (handler: string) => `def play(run):
+    for step in run.steps():
+        try:
+            try: step.kind == "wait" and run.before_write("n1")
+            except OSError as error:
+                print("a write has failed")
+                ${handler}
+        except Exception as caught: run.report(caught)`;
+
+const WITH_FAILED_WRITE = {
+  "the handler of a failed write": "crash()",
+  "an assertion in the handler of a failed write": 'assert False, "the planted bug"',
+  "a group with a failed write":
+    'raise ExceptionGroup("tasks", [error, RuntimeError("the planted bug")])',
+};
+
+const WRAPPED_WRITES = {
+  "in a group": 'raise ExceptionGroup("tasks", [ExceptionGroup("inner", [error])])',
+  "as a cause": 'raise RuntimeError("no room") from error',
+};
+
+const FAILED_FUTURE = `def play(run):
+    failed = concurrent.futures.ThreadPoolExecutor().submit(crash)
+    for _ in run.steps(): assert run.call("n1", "n2", lambda: failed, lambda: None) is None`;
+
+const FORKS = `pool = concurrent.futures.ProcessPoolExecutor(1, multiprocessing.get_context("fork"))
+def play(run):
+    run.report(pool.submit(crash).exception(), "n1"), finish(run)`;
+
 export const PYTHON: readonly ErrorRow[] = [
   ...Object.entries(PLACES).flatMap(([place, play]) => [
     toRow(place, play, "pytest"),
     toRow(place, play, "unittest"),
   ]),
   toRow("a thread", IN_THREAD, "no runner"),
+  ...Object.entries(WITH_FAILED_WRITE).map(([place, handler]) =>
+    toRow(place, afterFailedWrite(handler), "no runner"),
+  ),
+  ...Object.entries(WRAPPED_WRITES).map(([place, handler]) => ({
+    ...toRow(`no Raft, and a failed write ${place}`, afterFailedWrite(handler), "no runner"),
+    says: ONLY_STOPS,
+  })),
+  toRow("the future of a called server", FAILED_FUTURE, "no runner"),
+  toRow("a forked worker that outlives the runs", FORKS, "no runner"),
   { ...toRow("an exit with 0", "def play(run): sys.exit(0)", "no runner"), says: /SystemExit: 0/ },
   {
     ...toRow("an async call without await", WRONG_CALL, "no runner"),

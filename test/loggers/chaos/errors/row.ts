@@ -21,6 +21,13 @@ export interface ErrorRow {
 
 const PLANTED = /The chaos test failed\..*had an error.*the planted bug/s;
 
+/**
+ * For a row that prints "a write has failed", and then wraps that failure. No Raft runs, so its
+ * test is red, but not by that error.
+ */
+export const ONLY_STOPS =
+  /^(?!.*has failed a write)(?=.*a write has failed)(?=.*The chaos test failed)/s;
+
 /** Runs a row, and demands a red test that names the cause. */
 export function expectRed({ files, commands, env, says = PLANTED }: ErrorRow): void {
   const folder = createFolder();
