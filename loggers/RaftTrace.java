@@ -42,6 +42,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * Writes what a Raft server does, for {@code lockstep check}: one line for each call of a handler.
@@ -710,6 +711,14 @@ public final class RaftTrace implements AutoCloseable {
     }
 
     /**
+     * Logs one atomic write. Call it after the flush, and before the Raft hears that the write is done. The
+     * header must name the kinds that you log: {@code "stores", List.of("term", "vote", "entries", "snapshots")}.
+     */
+    public synchronized void stored(Object server, Change... changes) {
+      life(server).stored(changes);
+    }
+
+    /**
      * Logs that a server starts again from its storage. It ends the old incarnation, and returns
      * the new one.
      */
@@ -782,6 +791,11 @@ public final class RaftTrace implements AutoCloseable {
         return log("applied", () -> "{\"index\":" + index + ",\"stateDigest\":" + trace.commandText(digest, 0) + "}");
       }
 
+      /** As {@link Wire#stored}. */
+      public boolean stored(Change... changes) {
+        return log("stored", () -> Arrays.stream(changes).map(it -> "{" + it.fields + "}").collect(Collectors.joining(",", "[", "]")));
+      }
+
       private boolean log(String field, Supplier<String> json) {
         synchronized (Wire.this) {
           if (isClosed || lives.get(server) != this) return false;
@@ -811,6 +825,56 @@ public final class RaftTrace implements AutoCloseable {
           throw new UncheckedIOException(error);
         }
       }
+    }
+  }
+
+  /** A part of a write that has become durable, for {@link Wire#stored}. */
+  public static final class Change {
+    private final String fields;
+
+    private Change(String fields) {
+      this.fields = fields;
+    }
+
+    /** The current term. */
+    public static Change term(long term) {
+      return new Change("\"term\":" + term);
+    }
+
+    /** The vote, which belongs to the stored term. Null is no vote. */
+    public static Change vote(Object candidate) {
+      return new Change("\"vote\":" + text(candidate == null ? "" : String.valueOf(candidate)));
+    }
+
+    /** The term of the vote, if the store keeps that apart. */
+    public static Change voteTerm(long term) {
+      return new Change("\"voteTerm\":" + term);
+    }
+
+    /** Appended entries: the index of the first, and the term of each. */
+    public static Change entries(long first, long... terms) {
+      return new Change("\"first\":" + first + ",\"terms\":" + Arrays.toString(terms));
+    }
+
+    /** The entry at this index and all later ones are deleted. */
+    public static Change deleteFrom(long index) {
+      return new Change("\"deleteFrom\":" + index);
+    }
+
+    /** The entry at this index and all earlier ones are deleted. */
+    public static Change deleteTo(long index) {
+      return new Change("\"deleteTo\":" + index);
+    }
+
+    /** A finished snapshot, with the index and the term of its last entry. */
+    public static Change snapshot(long index, long term) {
+      return new Change("\"snapshot\":" + index + ",\"snapshotTerm\":" + term);
+    }
+
+    /** Names the voters of the last entry or of the snapshot: one set, or several in a joint phase. */
+    public Change withVoters(Collection<?>... sets) {
+      List<?> texts = Arrays.stream(sets).map(set -> names(set).stream().map(RaftTrace::text).toList()).toList();
+      return new Change(fields + ",\"configuration\":{\"voterSets\":" + texts + "}");
     }
   }
 

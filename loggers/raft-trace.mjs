@@ -69,6 +69,22 @@ const DEEPEST = 500;
 /** @typedef {{ test?: object, firstIndex?: 0 | 1, [more: string]: unknown }} RecordOptions */
 /** @typedef {{ readonly server: string | number, readonly restarts: number }} Life */
 
+/**
+ * What a write has made durable. A field that is left out keeps its value.
+ *
+ * @typedef {object} Change
+ * @property {number | bigint} [term]
+ * @property {string | number | null} [vote] null or "" is no vote
+ * @property {number | bigint} [voteTerm] only if the store keeps the term of the vote apart
+ * @property {number | bigint} [deleteFrom] deleted entries, with both ends; either may be left out
+ * @property {number | bigint} [deleteTo]
+ * @property {number | bigint} [first] the index of the first appended entry
+ * @property {readonly (number | bigint)[]} [terms] the term of each appended entry
+ * @property {number | bigint} [snapshot] the last index of a finished snapshot
+ * @property {number | bigint} [snapshotTerm]
+ * @property {object} [configuration] of the last appended entry or of the snapshot, such as `{ voters: ["n1"] }`
+ */
+
 /** A received message that does not name its sender. A reply has the `id` of its request. */
 export function cameFrom(
   /** @type {string | number} */ peer,
@@ -389,6 +405,17 @@ export class WireTrace {
     /** @type {unknown} */ stateDigest,
   ) {
     return this.#log(server, "applied", { index, stateDigest });
+  }
+
+  /**
+   * Logs one atomic write. Call it after the flush, and before the Raft hears that the write is done.
+   * The header must name the kinds that you log: `stores: ["term", "vote", "entries", "snapshots"]`.
+   */
+  stored(
+    /** @type {string | number | Life} */ server,
+    /** @type {Change | readonly Change[]} */ change,
+  ) {
+    return this.#log(server, "stored", change);
   }
 
   /** The current incarnation of a server: the time between two restarts. */

@@ -306,6 +306,42 @@ struct State {
 
 }  // namespace detail
 
+/// What a write has made durable, such as `{.term = 5, .vote = "n1"}`. A field that is left out keeps its value.
+struct Change {
+  std::optional<unsigned long long> term{};
+  /// "" is no vote.
+  std::optional<std::string> vote{};
+  /// Only if the store keeps the term of the vote apart.
+  std::optional<unsigned long long> vote_term{};
+  /// Deleted entries, with both ends. Either may be left out.
+  std::optional<unsigned long long> delete_from{}, delete_to{};
+  /// Appended entries: the index of the first, and the term of each.
+  std::optional<unsigned long long> first{};
+  std::vector<unsigned long long> terms{};
+  /// The last entry of a finished snapshot.
+  std::optional<unsigned long long> snapshot{}, snapshot_term{};
+  /// Of the last appended entry or of the snapshot: one set, or several in a joint phase.
+  std::vector<Texts> voters{};
+
+  Json json() const {
+    Json::Fields fields;
+    auto add = [&](const char* name, const auto& value) {
+      if (value) fields.emplace_back(name, *value);
+    };
+    add("term", term);
+    add("vote", vote);
+    add("voteTerm", vote_term);
+    add("deleteFrom", delete_from);
+    add("deleteTo", delete_to);
+    add("first", first);
+    if (first) fields.emplace_back("terms", terms);
+    add("snapshot", snapshot);
+    add("snapshotTerm", snapshot_term);
+    if (!voters.empty()) fields.emplace_back("configuration", Json::object({{"voterSets", voters}}));
+    return Json::object(fields);
+  }
+};
+
 /// The logger of a run. A call for an incarnation that has ended logs nothing, and returns false.
 class Trace {
  public:
@@ -325,6 +361,16 @@ class Trace {
   /// Logs a digest of the state machine after this index. Equal states need equal digests.
   bool digest(const Life& server, unsigned long long index, const std::string& digest) const {
     return log(server, "applied", Json::object({{"index", index}, {"stateDigest", digest}}));
+  }
+
+  /// Logs one atomic write. Call it after the flush, and before the Raft hears that the write is done.
+  bool stored(const Life& server, const Change& change) const { return log(server, "stored", change.json()); }
+
+  /// The same for a write of several changes.
+  bool stored_together(const Life& server, const std::vector<Change>& changes) const {
+    std::vector<Json> all;
+    for (const auto& change : changes) all.push_back(change.json());
+    return log(server, "stored", all);
   }
 
   /// The current incarnation of a server. Log with it if a thread or a call may outlive a restart.

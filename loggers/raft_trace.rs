@@ -101,6 +101,7 @@ pub struct TraceHeader {
     execution: Option<String>,
     voters: Option<Vec<String>>,
     voters_change: bool,
+    stores: Vec<String>,
     first_index: Option<u64>,
     is_late: bool,
 }
@@ -129,6 +130,11 @@ impl TraceHeader {
         TraceHeader { voters_change: true, ..self }
     }
 
+    /// Names the kinds of writes that `WireTrace::stored` logs: "term", "vote", "entries" and "snapshots".
+    pub fn stores(self, kinds: &[&str]) -> TraceHeader {
+        TraceHeader { stores: kinds.iter().map(|kind| kind.to_string()).collect(), ..self }
+    }
+
     /// The index of the log's first entry: 0 or 1.
     pub fn first_index(self, index: u64) -> TraceHeader {
         TraceHeader { first_index: Some(index), ..self }
@@ -151,6 +157,7 @@ impl TraceHeader {
             ("execution", self.execution.as_deref().map(text)),
             ("voters", self.voters.as_deref().map(names)),
             ("votersChange", self.voters_change.then(|| "true".into())),
+            ("stores", (!self.stores.is_empty()).then(|| names(&self.stores))),
             ("firstIndex", self.first_index.map(|index| index.to_string())),
             ("lateStart", self.is_late.then(|| "true".into())),
         ];
@@ -498,6 +505,44 @@ impl WireMessage<'_> {
     }
 }
 
+/// A part of a write that has become durable.
+#[derive(Clone, Debug)]
+pub enum Stored<'a> {
+    /// The current term.
+    Term(u64),
+    /// The vote, which belongs to the stored term.
+    Vote(Option<&'a str>),
+    /// The term of the vote, if the store keeps that apart.
+    VoteTerm(u64),
+    /// Appended entries: the index of the first, and the term of each.
+    Entries { first: u64, terms: &'a [u64] },
+    /// An appended entry that changes the voters: one set, or several in a joint phase.
+    Voters { index: u64, term: u64, sets: &'a [Vec<&'a str>] },
+    /// The entry at this index and all later ones are deleted.
+    DeletedFrom(u64),
+    /// The entry at this index and all earlier ones are deleted.
+    DeletedTo(u64),
+    /// A finished snapshot, with its last entry. `sets` are its voters, and may be empty.
+    Snapshot { index: u64, term: u64, sets: &'a [Vec<&'a str>] },
+}
+
+impl Stored<'_> {
+    fn json(&self) -> String {
+        let voters = |sets: &[Vec<&str>]| if sets.is_empty() { String::new() } else { format!(",\"configuration\":{}", voter_sets_json(sets)) };
+        let fields = match self {
+            Stored::Term(term) => format!("\"term\":{term}"),
+            Stored::Vote(vote) => format!("\"vote\":{}", text(vote.unwrap_or(""))),
+            Stored::VoteTerm(term) => format!("\"voteTerm\":{term}"),
+            Stored::Entries { first, terms } => format!("\"first\":{first},\"terms\":{}", list(terms.iter().map(u64::to_string))),
+            Stored::Voters { index, term, sets } => format!("\"first\":{index},\"terms\":[{term}]{}", voters(sets)),
+            Stored::DeletedFrom(index) => format!("\"deleteFrom\":{index}"),
+            Stored::DeletedTo(index) => format!("\"deleteTo\":{index}"),
+            Stored::Snapshot { index, term, sets } => format!("\"snapshot\":{index},\"snapshotTerm\":{term}{}", voters(sets)),
+        };
+        format!("{{{fields}}}")
+    }
+}
+
 impl WireTrace {
     /// Opens a file, as `RaftTrace::open` does.
     pub fn open(path: &str, servers: &[&str], execution: Option<&str>) -> io::Result<WireTrace> {
@@ -585,6 +630,12 @@ impl WireTrace {
     /// Logs a digest of the state machine after this index. Equal states need equal digests.
     pub fn digest(&self, server: impl Into<Life>, index: u64, digest: &str) -> io::Result<bool> {
         self.log(server.into(), "applied", &format!("{{\"index\":{index},\"stateDigest\":{}}}", text(digest)))
+    }
+
+    /// Logs one atomic write. Call it after the flush, and before the Raft hears that the write is done.
+    /// The header must name the kinds that you log: see `TraceHeader::stores`.
+    pub fn stored(&self, server: impl Into<Life>, changes: &[Stored]) -> io::Result<bool> {
+        self.log(server.into(), "stored", &list(changes.iter().map(Stored::json)))
     }
 
     /// The current incarnation of a server.

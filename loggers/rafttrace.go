@@ -480,6 +480,49 @@ func (w *WireTrace) Digest(server, index interface{}, digest string) error {
 	})
 }
 
+// Change is what a write has made durable. The functions below make one.
+type Change map[string]interface{}
+
+// StoredTerm is the current term.
+func StoredTerm(term uint64) Change { return Change{"term": term} }
+
+// StoredVote is the vote, which belongs to the stored term. nil or "" is no vote.
+func StoredVote(candidate interface{}) Change { return Change{"vote": candidate} }
+
+// StoredVoteTerm is the term of the vote, if the store keeps that apart.
+func StoredVoteTerm(term uint64) Change { return Change{"voteTerm": term} }
+
+// StoredEntries are appended entries: the index of the first, and the term of each.
+func StoredEntries(first uint64, terms ...uint64) Change {
+	return Change{"first": first, "terms": append([]uint64{}, terms...)}
+}
+
+// DeletedFrom deletes the entry at this index and all later ones.
+func DeletedFrom(index uint64) Change { return Change{"deleteFrom": index} }
+
+// DeletedRange deletes the entries between two indexes, with both ends.
+func DeletedRange(from, to uint64) Change { return Change{"deleteFrom": from, "deleteTo": to} }
+
+// StoredSnapshot is a finished snapshot, with the index and the term of its last entry.
+func StoredSnapshot(index, term uint64) Change {
+	return Change{"snapshot": index, "snapshotTerm": term}
+}
+
+// WithVoters names the voters of the last entry or of the snapshot: one set, or several in a joint phase.
+func (c Change) WithVoters(sets ...[]string) Change {
+	c["configuration"] = map[string]interface{}{"voterSets": sets}
+	return c
+}
+
+// Stored logs one atomic write. Call it after the flush, and before the Raft hears that the write is done.
+// The header must name the kinds that you log: Header{"stores": []string{"term", "vote", "entries", "snapshots"}}.
+func (w *WireTrace) Stored(server interface{}, changes ...Change) error {
+	return w.log(server, "stored", func() (interface{}, error) {
+		text, err := json.Marshal(append([]Change{}, changes...))
+		return jsonText(text), err
+	})
+}
+
 // Life returns the current incarnation of a server.
 func (w *WireTrace) Life(server interface{}) Life {
 	w.trace.mutex.Lock()

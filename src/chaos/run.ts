@@ -49,6 +49,8 @@ export class Run {
   readonly #ended = new Set<Server>();
   #hasLoggedStall = false;
   #hasApplied = false;
+  /** The line of a restart after a SIGKILL. That may fall between a flush and its line. */
+  readonly #restart: object;
 
   constructor({ id, seed, settings, mapping, stem }: RunOptions) {
     const note = (text: string) => this.recording?.note(text);
@@ -63,6 +65,7 @@ export class Run {
       ...(settings.offers.includes("members") && { votersChange: true }),
       ...settings.header,
     };
+    this.#restart = { restarted: true, ...("stores" in header && { stored: { unlogged: true } }) };
     this.#reader = new LineReader(header, mapping);
     this.recording = stem === null ? undefined : new Recording(stem, header);
   }
@@ -155,7 +158,7 @@ export class Run {
   join(server: Server): void {
     server.awaitedSince = undefined;
     this.plan.noteJoined();
-    if (this.#ended.delete(server)) this.recording?.add(server.name, { restarted: true });
+    if (this.#ended.delete(server)) this.recording?.add(server.name, this.#restart);
   }
 
   /** Makes the run red. The test then only stops its servers. */

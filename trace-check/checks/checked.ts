@@ -5,6 +5,7 @@ import type { Note } from "../read/files/note.ts";
 import type { Work } from "../read/files/work.ts";
 import type { CallChecker } from "../search/calls/checker.ts";
 import type { Effort } from "../survey/effort.ts";
+import type { Assumption } from "../verdict/assumptions.ts";
 import type { Accusation, Finding, Unknown } from "../verdict/findings.ts";
 import type { CertifiedPart, checkAndCertifyCalls } from "./certifying.ts";
 import type { Followed } from "./harm-of-calls.ts";
@@ -34,6 +35,8 @@ export interface Checked {
   readonly findings: readonly Finding<Found>[];
   readonly stop: Stop;
   readonly part: CertifiedPart;
+  /** What the disks of a wire trace leave in doubt. A certificate has these already. */
+  readonly ofDisks?: readonly Assumption[];
   readonly notes: readonly Note[];
   /** Only for the report of a trace that does not fail. Null if the trace is invalid. */
   readonly shown: Shown | null;

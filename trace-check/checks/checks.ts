@@ -223,6 +223,7 @@ function* checkAsMessages(sections: readonly Section[], options: ChecksOptions):
     part,
     notes: [...advice, ...named.notes, ...wire.notes],
     shown: { ready: wire },
+    ofDisks: wire.assumptions,
   };
 }
 

@@ -1,5 +1,6 @@
 import { counted } from "../../src/support/counted.ts";
 import { TraceFormatError } from "../../src/trace/error.ts";
+import { STORES } from "../kernel/read/decode-stored.ts";
 import { type Note, noteText } from "../read/files/note.ts";
 import { gatherNotices } from "../read/files/notices.ts";
 import type { Section } from "../read/files/sections.ts";
@@ -11,6 +12,7 @@ import type { WireReader } from "../read/wire/read.ts";
 import { faultInAllowed } from "../search/calls/allowable.ts";
 import { Question } from "../verdict/question.ts";
 import { WireChecker } from "../violations/wire/checker.ts";
+import { DISK_RULES } from "../violations/wire/disks/rules.ts";
 import { uncountedEntries } from "../violations/wire/uncounted.ts";
 
 /**
@@ -25,6 +27,11 @@ type Forget = (checker: WireChecker) => void;
 const UNCOUNTED: Note = {
   kind: "uncountedEntries",
   text: "the applied commands are numbered without the empty entries, and were read in that way",
+};
+
+const UNDECLARED: Note = {
+  kind: "undeclaredWrites",
+  text: `the lines "stored" are not checked. For that, name their kinds in the header: "stores":${JSON.stringify(STORES)}`,
 };
 
 /**
@@ -100,9 +107,11 @@ function* checkEvents(
     },
   );
   const notes = gatherNotices(sections);
-  if (checker.messages === 0)
-    rejectSilence(file, checker, [...notes.listLosses(), ...describeGaps(gaps).map(noteText)]);
   const ending = checker.end();
+  // A sole voter sends nothing, and can still commit before its write.
+  const breaksDisk = checker.facts.findings.firsts.some(({ rule }) => rule in DISK_RULES);
+  if (checker.messages === 0 && !breaksDisk)
+    rejectSilence(file, checker, [...notes.listLosses(), ...describeGaps(gaps).map(noteText)]);
   const { commitQuorum, votersChange } = reader.header;
   if (commitQuorum !== null && (votersChange || checker.coverage.ChangeConfiguration > 0)) {
     const problem = "changes of the voters cannot be checked with other quorums than majorities";
@@ -111,7 +120,11 @@ function* checkEvents(
   return {
     checker,
     ...ending,
-    notes: [...describeGaps(gaps), ...notes.notes],
+    notes: [
+      ...describeGaps(gaps),
+      ...(reader.hasUndeclaredWrites ? [UNDECLARED] : []),
+      ...notes.notes,
+    ],
     all,
     hasGaps: gaps.length > 0,
   };
@@ -129,7 +142,6 @@ function rejectSilence(file: string, checker: WireChecker, losses: readonly stri
       `${losses[0]}. Use the names of docs/traces.md, or add --read TYPE=KIND`,
     );
 
-  checker.end();
   const [finding] = checker.facts.findings.firsts;
   if (finding !== undefined) {
     const remedy = 'Log each message. If this test has one voter, name it in the header ("voters")';

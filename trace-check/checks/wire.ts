@@ -30,6 +30,7 @@ import {
 } from "../search/wire/certifier.ts";
 import { EFFORT, type Effort } from "../survey/effort.ts";
 import { askAboutFirstIndex } from "../survey/numbering.ts";
+import { type Assumption, explainAssumption } from "../verdict/assumptions.ts";
 import type { Accusation } from "../verdict/findings.ts";
 import { Question } from "../verdict/question.ts";
 import type { Findings, WireFinding } from "../violations/wire/findings.ts";
@@ -83,6 +84,8 @@ export interface WireResult extends Counted {
   readonly accusations: readonly WireAccusation[];
   readonly allowed: readonly AllowedRule[];
   readonly notes: readonly Note[];
+  /** What its disks leave in doubt. */
+  readonly assumptions: readonly Assumption[];
   /** The advice, if a leader commits with half of the voters, and the voters change. */
   readonly halfCommit: string | undefined;
   /** Looks for its certificate, which reads it as the rules did. */
@@ -202,7 +205,10 @@ function* applyRules(
   const accused = [...new Set(found)].filter((it) => it !== undefined);
 
   const wanted = [...findings.firsts, ...accused].flatMap(({ at, evidence }) => [at, ...evidence]);
-  const eventAt = yield* readEvents(reader, [...wanted, ...allBroken.map(({ at }) => at)]);
+  const doubts = [...(checker.disks?.doubts ?? [])];
+  const places = [...allBroken.map(({ at }) => at), ...doubts.map(([, at]) => at)];
+  const eventAt = yield* readEvents(reader, [...wanted, ...places]);
+  const assumptions = doubts.map(([name, at]) => explainAssumption({ ...eventAt(at), name }));
   const allowed = allow.map((rule) => allowedRule(rule, findings, eventAt));
   const counts = { events: checker.events, coverage: checker.coverage, notes, allowed, basis };
   const name = executionName(first, reader.header);
@@ -246,6 +252,7 @@ function* applyRules(
     counts,
     allowed,
     notes,
+    assumptions,
     halfCommit,
     accusations,
     reading,

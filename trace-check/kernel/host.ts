@@ -51,7 +51,9 @@ export class Host {
   readonly unanswered: number[] = [];
   /** The highest term that its logged messages show it to have reached. */
   shownTerm = 0;
-  /** The same since its last restart. */
+  /** The term on its disk, if the lines show that. */
+  storedTerm: number | undefined;
+  /** The same as `shownTerm`, since its last restart. */
   termSinceRestart = 0;
   /** The highest term since then that a rejected vote has, and that may be only the candidate's. */
   repeatedTerm = 0;

@@ -68,6 +68,8 @@ export class Replay {
     this.#servers = [...reader.servers.values()].map(
       (server) => new Host(server, header.witnesses.includes(server), this.#context),
     );
+    if (header.stores?.includes("term") && !header.lateStart)
+      for (const host of this.#servers) host.storedTerm = 0;
     this.#network = new Network(header, this.#context);
     this.#reads = new Reads(this.#context);
     this.#clients = new Clients(this.#reads, this.#context, lines.isOneFile);
@@ -296,6 +298,7 @@ export class Replay {
       host.machine.restart();
       this.#network.restart(host);
     }
+    host.storedTerm = line.storedTerm ?? host.storedTerm;
     for (const logged of line.received) {
       const copies = this.#network.findCopies(logged, host);
       if (copies !== null) this.#receive(logged, copies, line.server);

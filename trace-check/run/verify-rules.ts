@@ -11,7 +11,7 @@ import { runAsync } from "../read/files/work.ts";
 import { readHeaderEntries } from "../read/mapping/canonical.ts";
 import { isWireHeader } from "../read/wire/format.ts";
 import { decideExecution } from "../stages/stages.ts";
-import type { Assumption } from "../verdict/assumptions.ts";
+import { type Assumption, DISK_DOUBTS } from "../verdict/assumptions.ts";
 
 /** The kernel's verdict, unless `check` fails the trace with the user's entries in the certificate. */
 export async function applyRules(
@@ -35,6 +35,7 @@ export async function applyRules(
       return addFromCheck(certified, [
         ...(checked.part.counts.assumptions ?? []),
         ...names.assumptions,
+        ...(checked.ofDisks ?? []),
       ]);
     const { file, line, rule, text } = decision.first;
     return { isCertified: false, file, line, rule, reason: `${rule}: ${text}` };
@@ -45,13 +46,15 @@ export async function applyRules(
 }
 
 /**
- * The kernel takes each receipt for the last equal send, and does not look at an unread field. Only
+ * The kernel takes each receipt for the last equal send, and does not look at an unread field or a disk. Only
  * the check knows whether that assumes something.
  */
 function addFromCheck(certified: Certified, ofCheck: readonly Assumption[]): Certified {
-  const added = (["freshReply", "unreadDigest"] as const).flatMap((name) => {
+  const names = ["freshReply", "unreadDigest", "hiddenChange", ...DISK_DOUBTS] as const;
+  const added = names.flatMap((name) => {
     const found = ofCheck.find((it) => it.name === name);
-    return found === undefined ? [] : { name, file: found.file, line: found.line };
+    const isKnown = certified.assumptions?.some((it) => it.name === name);
+    return found === undefined || isKnown ? [] : { name, file: found.file, line: found.line };
   });
   if (added.length === 0) return certified;
   return { ...certified, assumptions: [...(certified.assumptions ?? []), ...added] };

@@ -4,6 +4,17 @@
  */
 import type { Excuse, Origin } from "../kernel/assumptions/excuses.ts";
 
+/** A disk that harms only some Rafts. These are the `Doubts` of spec/extensions/PowerLoss.tla. */
+export const DISK_DOUBTS = [
+  "VoteWasAsked",
+  "CampaignIsStored",
+  "TermCoversLog",
+  "LogHasNoGap",
+  "LogHasNoOldTail",
+] as const;
+
+export type DiskDoubt = (typeof DISK_DOUBTS)[number];
+
 /** The name of an assumption. */
 export type AssumptionName = Excuse | "unreadTrace";
 
@@ -133,6 +144,36 @@ export const ASSUMPTIONS: Readonly<Record<AssumptionName, Description>> = {
     bug: "a command is not deterministic, or a snapshot loses a part of the state",
     remedy:
       "If it is a digest of the state machine, log it as stateDigest. Otherwise ignore it in a mapping",
+  },
+  VoteWasAsked: {
+    seen: "a disk has a vote that its candidate has not asked for in that term",
+    safe: "a server compares the logs for each RequestVote, also for a repeated one",
+    bug: "after a crash, a server repeats that vote without comparing the logs",
+    remedy: "Store a term and its vote in one write",
+  },
+  CampaignIsStored: {
+    seen: "a server asks for votes in a term that is not on its disk",
+    safe: "a candidate waits for that write before it leads, and before it stores entries",
+    bug: "a candidate does not wait for its write, and can win a term twice",
+    remedy: "Flush the term before the requests leave",
+  },
+  TermCoversLog: {
+    seen: "a disk has an entry of a later term than its own",
+    safe: "the reply waits for both writes, and a candidate stores its term before it asks",
+    bug: "after a crash, a server leads a term below that of its last entry",
+    remedy: "Flush a term before its entries",
+  },
+  LogHasNoGap: {
+    seen: "the log on a disk has a gap",
+    safe: "a restart erases all entries behind the gap",
+    bug: "a restart takes the highest index for the end of the log",
+    remedy: "Delete from the end of the log, and append in the order of the indexes",
+  },
+  LogHasNoOldTail: {
+    seen: "a disk keeps old entries behind an entry or a snapshot that conflicts with them",
+    safe: "the server ignores those entries, also after a restart",
+    bug: "a restart takes those entries for the end of the log",
+    remedy: "Delete the old entries before you append or reply, and log that deletion",
   },
   unreadTrace: {
     seen: "this file may have a trace, and is not read",

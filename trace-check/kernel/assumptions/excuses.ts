@@ -24,7 +24,13 @@ export type Excuse =
   /** Only the search can tell that another copy of a reply would fit too. */
   | "freshReply"
   /** Only the survey of names can tell what an unread field looks like. */
-  | "unreadDigest";
+  | "unreadDigest"
+  /** Only the rules for disks find these. */
+  | "VoteWasAsked"
+  | "CampaignIsStored"
+  | "TermCoversLog"
+  | "LogHasNoGap"
+  | "LogHasNoOldTail";
 
 /** A line of the trace. */
 export interface Origin {

@@ -25,6 +25,8 @@ export class Replies {
 
   restart(host: Host): void {
     this.#echoes.restart(host);
+    // `TermAfterRestart` of spec/extensions/PowerLoss.tla. SafeRaft still guards each term that others rely on.
+    host.shownTerm = host.storedTerm ?? host.shownTerm;
   }
 
   /** A line sends a reply to one of these requests. */

@@ -5,9 +5,9 @@ const split = (text: string): readonly string[] => text.trim().split(/\s+/);
 /** The fields of each object besides messages. An entry may have more, and they are compared. */
 export const PLACES = {
   header: split(`format version servers voters witnesses goesByApplied commitQuorum reads allow
-    firstIndex startIndex lateStart votersChange server execution group replay`),
+    firstIndex startIndex lateStart votersChange stores server execution group replay`),
   line: split(
-    "server group seq initial restarted received sent state applied asked answered chaos",
+    "server group seq initial restarted received sent state applied asked answered stored chaos",
   ),
   state: split(`currentTerm votedFor role log lastLogIndex lastLogTerm commitIndex lastApplied
     snapshotIndex snapshotTerm votesGranted matchIndex nextIndex stateDigest`),

@@ -1,5 +1,6 @@
 /** Checks the form of a header, as decode.ts checks that of a line. */
 
+import { decodeStores } from "./decode-stored.ts";
 import * as form from "./forms.ts";
 import { malformed } from "./forms.ts";
 import { canonical, type Fields, nameOf } from "./json.ts";
@@ -40,6 +41,7 @@ const headerForm = form.objectOf(
     startIndex: form.integerFrom(-1),
     lateStart: form.boolean,
     votersChange: form.boolean,
+    stores: decodeStores,
     server: form.server,
     execution: String,
     replay: String,

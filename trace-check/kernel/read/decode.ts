@@ -5,6 +5,7 @@
 
 import { type MessageKind, ROLES } from "./canonical.ts";
 import { type DecodedHeader, WIRE_FORMAT } from "./decode-header.ts";
+import { decodeStored, type StoredChange } from "./decode-stored.ts";
 import * as form from "./forms.ts";
 import {
   anything,
@@ -240,15 +241,21 @@ const wireLine = objectOf(
 
 export type DecodedState = ReturnType<typeof state>;
 export type DecodedCall = ReturnType<typeof call>;
-export type DecodedWireLine = ReturnType<typeof wireLine>;
+export type DecodedWireLine = ReturnType<typeof wireLine> & {
+  /** It has this form only if the header has `stores`. Otherwise it is a field of the user's own. */
+  readonly stored?: readonly StoredChange[];
+};
 
 /** @throws FormatError */
 export function decodeLine(
   value: unknown,
-  { format, server, servers }: DecodedHeader,
+  { format, server, servers, stores }: DecodedHeader,
 ): DecodedCall | DecodedWireLine {
   const line = isObject(value) ? replace(value, "server", value.server ?? server) : value;
-  return (format === WIRE_FORMAT ? wireLine : call)(line, servers);
+  if (format !== WIRE_FORMAT) return call(line, servers);
+  const decoded: DecodedWireLine = wireLine(line, servers);
+  if (stores === undefined || (decoded.stored ?? null) === null) return decoded;
+  return { ...decoded, stored: decodeAt("stored", decodeStored(stores), decoded.stored, servers) };
 }
 
 /**

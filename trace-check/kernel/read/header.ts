@@ -3,6 +3,7 @@
 import type { Reading } from "../certificate.ts";
 import { need, reject } from "../verdict.ts";
 import { type DecodedHeader, HANDLER_FORMAT, WIRE_FORMAT } from "./decode-header.ts";
+import type { Store } from "./decode-stored.ts";
 import type { Ignored } from "./interpreter.ts";
 import { canonical, type Fields, list, nameOf } from "./json.ts";
 import type { Reader } from "./reader.ts";
@@ -34,6 +35,8 @@ export interface Header {
   readonly lateStart: boolean;
   /** Whether the voters may change by an entry that is not logged. */
   readonly votersChange: boolean;
+  /** The kinds of writes that its lines log. Undefined if they log none. */
+  readonly stores: readonly Store[] | undefined;
 }
 
 /** Reads the headers, which must all be equal, and gives the servers their numbers. */
@@ -50,6 +53,7 @@ export function readHeader(
     reader.addServer(name);
   }
   reader.declare(first.firstIndex);
+  reader.readsWrites = first.format === WIRE_FORMAT && first.stores !== undefined;
   const shared = all.map(({ server, execution, group, replay, allow, ...others }) =>
     canonical(others),
   );
@@ -79,5 +83,6 @@ export function readHeader(
     startIndex: reader.position(first.startIndex),
     lateStart: first.lateStart === true,
     votersChange: format === "wire" && first.votersChange === true,
+    stores: isWire ? first.stores : undefined,
   };
 }

@@ -30,7 +30,7 @@ export class PackedLines {
     this.#starts.push(this.#end);
     this.messages += received.length + sent.length;
     this.#put(section).#put(number).#put(line.server).#put(line.seq);
-    this.#put(line.isInitial).#put(line.isRestart).#put(received.length);
+    this.#put(line.isInitial).#put(line.isRestart).#put(line.storedTerm).#put(received.length);
     for (const message of received) this.#putMessage(message);
     this.#put(sent.length);
     for (const message of sent) this.#putMessage(message);
@@ -59,6 +59,7 @@ export class PackedLines {
       seq: this.#get(),
       isInitial: this.#get(),
       isRestart: this.#get(),
+      storedTerm: this.#get(),
       received: this.#getList(this.#getMessage) ?? NONE,
       sent: this.#getList(this.#getMessage) ?? NONE,
       state: NO_STATE,

@@ -41,10 +41,10 @@ interface Entries {
 }
 
 /** Many programs mean something else by these. So an entry that reads one takes it from the format. */
-const AMBIGUOUS_FIELDS = ["commit", "state", "applied"];
+const AMBIGUOUS_FIELDS = ["commit", "state", "applied", "stored"];
 
 /** A spelling may give these another meaning, or ignore them. */
-const UNPROTECTED_FIELDS = ["seq", "id", "commit"];
+const UNPROTECTED_FIELDS = ["seq", "id", "commit", "stored", "stores"];
 
 /** @throws Rejection if a spelling changes a name of the format */
 export function makePlan(subject: Subject, entries: Entries): Plan {

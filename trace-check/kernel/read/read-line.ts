@@ -64,6 +64,8 @@ export interface Line {
   readonly seq?: number | undefined;
   readonly isInitial: boolean;
   readonly isRestart: boolean;
+  /** The term that the line has written to the disk. */
+  readonly storedTerm?: number | undefined;
   readonly received: readonly Message[];
   readonly sent: readonly Message[];
   readonly state: State;
@@ -90,6 +92,7 @@ export function readLine(own: DecodedCall, isWire: boolean, reader: Reader): Lin
     seq: own.seq,
     isInitial: own.initial === true,
     isRestart: own.restarted === true,
+    storedTerm: readStoredTerm(own as DecodedWireLine, reader),
     received: readMessages(own.received, "to"),
     sent: readMessages(own.sent, "from"),
     state: state ? readState(state, reader) : NO_STATE,
@@ -107,6 +110,12 @@ export function readLine(own: DecodedCall, isWire: boolean, reader: Reader): Lin
         return { id, index: refused ? undefined : reader.progress(index) };
       }) ?? NONE,
   };
+}
+
+/** Only the rules for disks read the rest of a write. */
+function readStoredTerm({ stored }: DecodedWireLine, reader: Reader): number | undefined {
+  if (!reader.readsWrites) return void reader.leaveUnread("the field stored of the line", stored);
+  return stored?.findLast(({ term }) => term !== undefined)?.term;
 }
 
 function readState(own: DecodedState, reader: Reader): State {

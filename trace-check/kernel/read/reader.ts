@@ -24,6 +24,8 @@ export class Reader {
   /** Whether a new name is a further server, which is not a voter. */
   addsServers = false;
   firstIndex: 0 | 1 | undefined;
+  /** Whether the header gives the lines `stored` a meaning. */
+  readsWrites = false;
   readonly numbering: Numbering;
   readonly omitted: Omitted;
   readonly logEnds: LogEndReader;

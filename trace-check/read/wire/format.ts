@@ -4,6 +4,7 @@
  */
 
 import { type DecodedHeader, WIRE_FORMAT } from "../../kernel/read/decode-header.ts";
+import type { Store } from "../../kernel/read/decode-stored.ts";
 import type { LogEnd } from "../../kernel/read/read-log-end.ts";
 import type { FileLocation } from "../files/traces.ts";
 import {
@@ -14,6 +15,7 @@ import {
   readHandlerHeader,
 } from "../handlers/call.ts";
 import type { Observation } from "./observed.ts";
+import type { DiskChange } from "./stored.ts";
 
 /** Below every index. A program may give its first entry the index 0. */
 export const NO_INDEX = -1;
@@ -23,6 +25,8 @@ export interface WireHeader extends HandlerHeader {
   readonly startIndex: number | null;
   /** Whether a leader may have changed the voters, even if no message has a configuration. */
   readonly votersChange: boolean;
+  /** The kinds of writes that the lines `stored` log. Undefined if those lines mean nothing. */
+  readonly stores?: readonly Store[] | undefined;
   /** Whether the lines are calls of handlers that show no state. */
   readonly isByHandler: boolean;
 }
@@ -64,6 +68,18 @@ export interface AppliedEvent extends EventPlace {
   readonly stateDigest: string | undefined;
 }
 
+/** One atomic write that has become durable. */
+export interface StoredEvent extends EventPlace {
+  readonly kind: "stored";
+  readonly changes: readonly DiskChange[];
+}
+
+export interface RestartEvent extends EventPlace {
+  readonly kind: "restarted";
+  /** False only if `seq` goes on. A killed process may not have logged its last write. */
+  readonly isNewProcess?: boolean;
+}
+
 /** What a chaos test has seen of the service. It is no step of a server. */
 export interface ObservedEvent extends EventPlace {
   readonly kind: "observed";
@@ -78,8 +94,7 @@ export interface Gap extends EventPlace {
 }
 
 /** One thing that a server logs. */
-export type ServerEvent =
-  MessageEvent | OtherEvent | AppliedEvent | (EventPlace & { readonly kind: "restarted" });
+export type ServerEvent = MessageEvent | OtherEvent | AppliedEvent | StoredEvent | RestartEvent;
 
 /** One thing that a line logs. */
 export type WireEvent = ServerEvent | ObservedEvent;
@@ -95,5 +110,6 @@ export function readWireHeader(value: unknown): WireHeader {
   const header = value as DecodedHeader;
   const { startIndex = null } = isByHandler && !header.lateStart ? {} : header;
   const { votersChange = false } = header;
-  return { ...readHandlerHeader(value), startIndex, votersChange, isByHandler };
+  const stores = isByHandler ? undefined : header.stores;
+  return { ...readHandlerHeader(value), startIndex, votersChange, stores, isByHandler };
 }

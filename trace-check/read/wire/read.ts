@@ -29,6 +29,7 @@ import {
   type WireHeader,
 } from "./format.ts";
 import { readObservation } from "./observed.ts";
+import { readChange } from "./stored.ts";
 
 /** The lines of one server so far. */
 interface Writer {
@@ -52,6 +53,8 @@ export class WireReader {
   uncounted: readonly number[] = [];
   /** Whether each line so far has had a `seq`, so that none is lost unnoticed. */
   isNumbered = true;
+  /** Whether a line has `stored`, although the header has no `stores`. */
+  hasUndeclaredWrites = false;
   readonly #sections: readonly Section[];
 
   readonly skipsInvalid: boolean;
@@ -74,6 +77,7 @@ export class WireReader {
       "startIndex",
       "lateStart",
       "votersChange",
+      "stores",
     ]);
     this.#sections = sections;
     this.header = headers[0]?.header as WireHeader;
@@ -118,20 +122,25 @@ export class WireReader {
     }
   }
 
-  /** A line with several things has them in this order: restart, receipts, sends, applied entries. */
+  /** A line with several things has them in this order: restart, receipts, write, sends, applied entries. */
   #readEvents(
     fields: DecodedWireLine,
     placeNext: () => EventPlace,
     readers: Readers,
     take: (event: ServerEvent) => void,
   ): void {
-    if (fields.restarted) take({ kind: "restarted", ...placeNext() });
-
-    for (const kind of ["received", "sent"] as const) {
+    const { restarted, seq = 0, stored } = fields;
+    const takeMessages = (kind: "received" | "sent") => {
       const takeMessage = (it: unknown) =>
         take(readMessage(it as DecodedMessage, kind, placeNext(), readers));
       if (fields[kind]) this.#readEach(kind, fields[kind], takeMessage);
-    }
+    };
+
+    if (restarted) take({ kind: "restarted", ...placeNext(), isNewProcess: seq <= 1 });
+    takeMessages("received");
+    if (stored && this.header.stores === undefined) this.hasUndeclaredWrites = true;
+    else if (stored) take({ kind: "stored", ...placeNext(), changes: stored.map(readChange) });
+    takeMessages("sent");
 
     for (const applied of toList(fields.applied)) take(this.#readApplied(applied, placeNext()));
   }

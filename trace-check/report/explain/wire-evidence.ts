@@ -15,6 +15,7 @@ import type { At, MessageEvent, WireEvent, WireHeader } from "../../read/wire/fo
 import type { Observation } from "../../read/wire/observed.ts";
 import { actionOf } from "../../violations/wire/checker.ts";
 import { isPositiveReply } from "../../violations/wire/collect-replies.ts";
+import { DISK_RULES } from "../../violations/wire/disks/rules.ts";
 import type { Facts } from "../../violations/wire/facts.ts";
 import type { WireFinding } from "../../violations/wire/findings.ts";
 import type { WireRule } from "../../violations/wire/rule.ts";
@@ -22,6 +23,7 @@ import { ALL_WIRE_RULES } from "../../violations/wire/rules.ts";
 import { CLIENT_HARMS, STALL_RULES } from "../../violations/wire/service-rules.ts";
 import { messageText } from "./calls/call-text.ts";
 import { baseExplanation, type Explanation } from "./explain.ts";
+import { describeWrite } from "./write-text.ts";
 
 /** Events in an order in which each receipt follows its send. */
 export interface Picture {
@@ -104,6 +106,7 @@ function inCausalOrder(
 function eventText(event: WireEvent): string {
   const { server } = event;
   if (event.kind === "restarted") return `${server} restarted`;
+  if (event.kind === "stored") return `${server} stored ${describeWrite(event.changes)}`;
   if (event.kind === "observed") return describeObservation(server, event.observation);
   if (event.kind === "other" && event.logEnd)
     return `${server} sent a pre-vote of term ${event.logEnd.term}, last entry ${event.logEnd.index}`;
@@ -280,6 +283,7 @@ export function explainFinding(
 
 function locateRule(rule: string): string | null {
   if (rule in STALL_RULES) return null;
+  if (rule in DISK_RULES) return `spec/extensions/PowerLoss.tla, ${rule}`;
   return `${rule in CLIENT_HARMS ? "spec/checker/ServiceHistory.tla" : "spec/checker/Wire.tla"}, ${rule}`;
 }
 

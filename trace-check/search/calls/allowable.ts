@@ -6,6 +6,7 @@ import { compile } from "../../kernel/spec.ts";
 import { ACCEPTABLE_CAUSES } from "../../verdict/contract.ts";
 import { KNOWN_FAULTS } from "../../verdict/known-faults.ts";
 import { OUTCOME_PROPERTIES } from "../../violations/invariants/violation.ts";
+import { DISK_RULES } from "../../violations/wire/disks/rules.ts";
 import { rulesOf } from "../safe-raft/allowed.ts";
 import { DESIGN_NAMES, HANDLERS, omitHandler } from "./cases.ts";
 
@@ -37,13 +38,13 @@ export function allowableRules(): readonly string[] {
 
 /** The rules, the safe designs, the assumptions, and the causes of a missing certificate. */
 export function allowableNames(): readonly string[] {
-  return [...allowableRules(), ...DESIGN_NAMES, ...ACCEPTABLE_CAUSES];
+  return [...allowableRules(), ...Object.keys(DISK_RULES), ...DESIGN_NAMES, ...ACCEPTABLE_CAUSES];
 }
 
 /** Whether it names a rule, a rule in one handler, a safe design, or what a certificate lacks. */
 export function isAllowable(name: string): boolean {
   return (
-    [...DESIGN_NAMES, ...ACCEPTABLE_CAUSES].includes(name) ||
+    [...Object.keys(DISK_RULES), ...DESIGN_NAMES, ...ACCEPTABLE_CAUSES].includes(name) ||
     allowableRules().includes(omitHandler(`${name}`))
   );
 }

@@ -35,6 +35,7 @@ import { checkClaims, meansIndexes } from "./claims.ts";
 import { collectOwnVote, collectPositiveReply, isPositiveReply } from "./collect-replies.ts";
 import { collectRequest } from "./collect-requests.ts";
 import { Commits } from "./committed.ts";
+import { Disks } from "./disks/disks.ts";
 import { type Applied, Facts, type WireServer } from "./facts.ts";
 import { checkAcknowledgements, checkPromises } from "./followers.ts";
 import { Gaps } from "./gaps.ts";
@@ -51,7 +52,8 @@ import { excuseByUnknown, noteUnknown } from "./unknown-messages.ts";
 
 /** The action of the paper that an event belongs to. */
 export function actionOf(event: WireEvent): TraceAction | undefined {
-  if (event.kind === "other" || event.kind === "observed") return undefined;
+  if (event.kind === "other" || event.kind === "observed" || event.kind === "stored")
+    return undefined;
   if (event.kind === "restarted") return "Restart";
   if (event.kind === "applied") return "Apply";
   return ACTIONS[event.kind][event.message.type];
@@ -84,6 +86,8 @@ export class WireChecker {
   readonly facts: Facts;
   readonly gaps: Gaps;
   readonly service: Service;
+  /** Undefined unless the trace logs writes. */
+  readonly disks: Disks | undefined;
   readonly coverage = noActions();
   events = 0;
   /** How many of the events are messages about votes or logs. */
@@ -94,6 +98,7 @@ export class WireChecker {
     this.facts = new Facts(header);
     this.gaps = new Gaps(header.isByHandler);
     this.service = new Service(this.facts.findings);
+    this.disks = header.stores && new Disks(this.facts, header.stores);
   }
 
   /** Takes the next event. @throws FormatError */
@@ -106,6 +111,8 @@ export class WireChecker {
     facts.lineOrder.saw(facts, event);
     this.events++;
     this.service.noteMessage(event);
+    this.disks?.take(event);
+    if (event.kind === "stored") return;
     if (event.kind === "received" || (event.kind === "other" && !event.isSent))
       hearNamedCommit(facts, server, event.message);
     if (event.kind === "sent" || event.kind === "other") collectLogEnd(server, event);
@@ -132,7 +139,10 @@ export class WireChecker {
       if (!isRequest && event.kind === "sent")
         noteSentReply(server, event, isPositiveReply(message));
       if (isRequest) collectRequest(facts, server, event);
-      else if (isPositiveReply(message)) collectPositiveReply(facts, gaps, server, event);
+      else if (isPositiveReply(message)) {
+        const reply = collectPositiveReply(facts, gaps, server, event);
+        if (reply !== undefined) this.disks?.takeReply(event, reply);
+      }
     } else if (event.kind === "sent" && event.message.voteGranted)
       // This branch is for a message from a server to itself. Any other such message is ignored.
       collectOwnVote(facts, server, event);
@@ -143,6 +153,7 @@ export class WireChecker {
     const server = this.facts.server(name);
     server.missing.add(at, server.shown?.term);
     server.applyOrder = new ApplyOrder();
+    this.disks?.takeGap(name, at);
   }
 
   /** Records that a server has applied an index. `Commits` checks that at the end. */
@@ -216,6 +227,7 @@ export class WireChecker {
       checkClaims(ended, server, isExact);
       checkReceipts(facts, server);
     }
+    this.disks?.end(ended);
     this.service.end();
     this.#countDecisions(ended);
     return { ended, commits: committed, basis: this.#basis(committed) };

@@ -16,7 +16,7 @@ import type { Gaps } from "./gaps.ts";
 import { endOf, isBetter, isChecked, type WireRequest } from "./requests.ts";
 
 /** A positive reply, and the requests that it may answer. */
-interface PositiveReply {
+export interface PositiveReply {
   readonly message: LoggedMessage;
   readonly at: At;
   /** Without an id, these are only the first and the best request of the reply's term. */
@@ -33,6 +33,7 @@ export function isPositiveReply({ type, voteGranted, success }: LoggedMessage): 
 /**
  * A positive reply binds its sender. Once received, it counts for the candidate or the leader.
  *
+ * @returns the reply with its requests, unless it binds nobody
  * @throws FormatError
  */
 export function collectPositiveReply(
@@ -40,13 +41,13 @@ export function collectPositiveReply(
   gaps: Gaps,
   server: WireServer,
   event: MessageEvent,
-): void {
+): PositiveReply | undefined {
   const reply = pair(server, event);
   const isSent = event.kind === "sent";
   if (reply === undefined) {
     // Such a reply binds nobody. But it was sent, so WasSent must not report its receipt.
     if (isSent && !mayGrantPreVote(server, event)) noteSentPositiveReply(server, event, []);
-    return;
+    return undefined;
   }
   gaps.notePositiveReply(event, reply.requests.length > 0 || server.missing.isAny);
   if (isSent) noteSentPositiveReply(server, event, reply.requests);
@@ -58,6 +59,7 @@ export function collectPositiveReply(
     else countVote(server, reply);
   } else if (isSent) acknowledge(facts, server, reply);
   else countAcknowledgement(server, reply);
+  return reply;
 }
 
 /** Whether a sent reply is a vote whose id names a pre-vote. In Wire.tla, that is not an event. */

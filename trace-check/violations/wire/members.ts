@@ -24,6 +24,9 @@ export const isJoint = ({ newVoters }: Voters) => newVoters.length > 0;
 const countIn = (servers: readonly string[], voters: readonly string[]) =>
   voters.filter((name) => servers.includes(name)).length;
 
+/** What the voters follow from. */
+type Source = Pick<Facts, "logs" | "header" | "participants" | "leaders">;
+
 /** In place of the voters, from an entry on that no message shows. */
 const UNKNOWN_VOTERS = null;
 
@@ -40,7 +43,7 @@ export class Members {
   readonly showsChange: boolean;
   /** The servers of the header that take part, and are not among the first voters. */
   readonly #joiners: readonly string[];
-  readonly #facts: Facts;
+  readonly #facts: Source;
   readonly #logs: Logs;
   readonly #start: number;
   readonly #first: Phase;
@@ -48,7 +51,7 @@ export class Members {
   readonly #phases = new Map<number, { readonly before: Phase; readonly own: readonly Phase[] }>();
 
   /** @param start the index of the last entry that all servers begin with */
-  constructor(facts: Facts, start: number) {
+  constructor(facts: Source, start: number) {
     const { logs, header } = facts;
     this.#facts = facts;
     this.#logs = logs;
@@ -180,7 +183,12 @@ export class Members {
   }
 
   /** Whether these servers can commit an entry of the leader's own term, at this index. */
-  canCommit(servers: readonly string[], term: number, index: number): boolean {
+  canCommit(
+    servers: readonly string[],
+    term: number,
+    index: number,
+    { mayHideChange = true } = {},
+  ): boolean {
     const { voters, commitQuorum, goesByApplied } = this.#facts.header;
     // `checkEvents` throws if a trace has both a commitQuorum and changes of the voters.
     if (commitQuorum !== null) return countIn(servers, voters) >= commitQuorum;
@@ -193,7 +201,7 @@ export class Members {
     const next = changes[firstPosition(changes, (it) => it.index >= index)];
     if (next?.members) return isQuorum(servers, next.members);
     // The voters are known here: `#isQuorum` accepts any servers if they are not.
-    return isQuorumOfNext(servers, phase?.members as Voters);
+    return mayHideChange && isQuorumOfNext(servers, phase?.members as Voters);
   }
 
   /** The number of voters at an entry, if these servers are exactly half, and no logged change helps them. */

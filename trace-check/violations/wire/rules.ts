@@ -1,4 +1,5 @@
 /** The rules of spec/checker/Wire.tla, in words, and the values that each reads. */
+import { DISK_RULES } from "./disks/rules.ts";
 import type { WireRule } from "./rule.ts";
 import { CLIENT_HARMS, STALL_RULES } from "./service-rules.ts";
 
@@ -221,8 +222,8 @@ export const WIRE_RULES = {
   },
 } as const satisfies Record<string, WireRule>;
 
-/** With those of a chaos test. */
-export const ALL_WIRE_RULES = { ...WIRE_RULES, ...CLIENT_HARMS, ...STALL_RULES };
+/** With those for disks, and those of a chaos test. */
+export const ALL_WIRE_RULES = { ...WIRE_RULES, ...DISK_RULES, ...CLIENT_HARMS, ...STALL_RULES };
 
 export type WireRuleName = keyof typeof ALL_WIRE_RULES;
 
