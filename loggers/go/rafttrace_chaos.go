@@ -16,18 +16,28 @@
 //		}
 //	})
 
+//go:build go1.27
+
 package rafttrace
 
 import (
 	"bufio"
 	"encoding/json"
 	"errors"
+	"flag"
 	"fmt"
+	"io"
 	"net"
 	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
 	"runtime/debug"
+	"slices"
 	"strconv"
 	"strings"
+	"sync"
+	"syscall"
 	"time"
 )
 
@@ -52,18 +62,20 @@ type Chaos struct {
 	Together int
 	// Says that the test runs on a simulated clock, as in synctest.Test. No machine is then too busy for it.
 	Virtual bool
-	// The further steps that the test can take: "compact", "read", "inspect", "members", "transfer" and "unplug".
+	// The further steps that the test can take: "compact", "read", "inspect", "members", "transfer", "unplug",
+	// "alone" and "retry".
 	Offers []string
-	// Of five servers, or n1 to n5. A run uses the first three, four or five.
+	// Of five servers, or n1 to n5. A run uses the first ones.
 	Names []string
 	// More fields for the header of each trace.
 	Header Header
-	// More arguments for `lockstep check`, such as "--expect", "known.txt".
+	// More arguments for `lockstep check`, such as "--expect", "known.txt". If these accept a panic, the runs
+	// play in a child process, because a panic ends its process. Code after Test then sees no effect of play.
 	Check []string
 }
 
-// ChaosStep is what the test does next. "propose", "read" and "inspect" have a Command. "add", "remove" and
-// "transfer" have a Member.
+// ChaosStep is what the test does next. "propose", "read", "inspect", "add" and "remove" have a Command.
+// "add", "remove" and "transfer" have a Member.
 type ChaosStep struct{ Kind, Server, Command, Member string }
 
 // ErrWriteFailed is the error of BeforeWrite.
@@ -73,6 +85,8 @@ var ErrWriteFailed = errors.New("rafttrace: the chaos test has failed a write")
 type ChaosRun struct {
 	Seed    int
 	Servers []string
+	// Those of Servers that are in the first configuration. It is nil after Join.
+	Voters []string
 	// After Join, the server of this process.
 	Server string
 	// It logs and disturbs the calls. Call its Start at each start of a server.
@@ -83,26 +97,55 @@ type ChaosRun struct {
 	faults *faults
 	// By a server: its received messages since the last step, and its writes since its last sent message.
 	received, writes map[string]int
+	toldTime         int64
+	// It says whether the test has failed since the last call. Nil after Join.
+	hasNewFailure func() bool
 }
 
 // Test calls play for each seed, in a goroutine of its own. It fails the test unless the plan's verdict is green.
 func (c Chaos) Test(test NetworkTest, play func(*ChaosRun)) {
 	test.Helper()
+	call := nameCall(test)
+	if os.Getenv(childCall) != "" {
+		c.playAsChild(test, call, play)
+		return
+	}
 	p, err := c.start()
 	if err != nil {
 		test.Fatalf("rafttrace: %v", err)
 		return
 	}
-	hasPlayed := false
-	for runs := c.askRuns(p); len(runs) > 0; runs = c.askRuns(p) {
-		playTogether(test, runs, play)
-		hasPlayed = true
+	var hasPlayed bool
+	if acceptsPanic(c.Check) {
+		hasPlayed, err = playInChildren(test, call, p)
+	} else {
+		hasPlayed, err = c.playWatched(test, p, play)
 	}
-	if err := p.finish(); err != nil {
-		test.Fatalf("The chaos test failed (%v). Its report is above.", err)
+	if verdict := p.finish(); err != nil {
+		test.Fatalf("rafttrace: %v", err)
+	} else if verdict != nil {
+		test.Fatalf("The chaos test failed (%v). Its report is above.", verdict)
 	} else if !hasPlayed {
 		test.Fatalf("The chaos test got no run. Is %s the file lockstep.mjs?", findLockstep())
 	}
+}
+
+// playAll says whether the plan has had a run.
+func (c Chaos) playAll(test NetworkTest, p *plan, play func(*ChaosRun)) (hasPlayed bool) {
+	hadFailed := test.Failed()
+	hasNewFailure := func() bool {
+		isNew := !hadFailed && test.Failed()
+		hadFailed = hadFailed || isNew
+		return isNew
+	}
+	for runs := c.askRuns(p); len(runs) > 0; runs = c.askRuns(p) {
+		for _, run := range runs {
+			run.hasNewFailure = hasNewFailure
+		}
+		playTogether(runs, play)
+		hasPlayed = true
+	}
+	return hasPlayed
 }
 
 func (c Chaos) start() (*plan, error) {
@@ -112,6 +155,10 @@ func (c Chaos) start() (*plan, error) {
 	if c.ElectionTimeout < time.Millisecond {
 		return nil, errShortTimeout
 	}
+	if err := preventCaching(); err != nil {
+		return nil, fmt.Errorf("Go's cache could answer for this test, so run it with -count=1: %w", err)
+	}
+	limit, _ := time.ParseDuration(readTestFlag("timeout"))
 	options := map[string]interface{}{"ordered": c.Links == Ordered}
 	set := func(name string, value interface{}, isSet bool) {
 		if isSet {
@@ -125,7 +172,35 @@ func (c Chaos) start() (*plan, error) {
 	set("names", c.Names, c.Names != nil)
 	set("header", c.Header, c.Header != nil)
 	set("check", c.Check, c.Check != nil)
+	set("secondsLeft", (limit - readRealClock() + processStart).Seconds(), limit > 0)
 	return startPlan(options)
+}
+
+// preventCaching removes the list of the test's inputs, without which `go test` keeps no result. That list lacks
+// what the plan reads, and the same seed may fail in a second try.
+func preventCaching() error {
+	if path := readTestFlag("testlogfile"); path != "" {
+		if err := os.Remove(path); !errors.Is(err, os.ErrNotExist) {
+			return err
+		}
+	}
+	return nil
+}
+
+func readTestFlag(name string) string {
+	if found := flag.Lookup("test." + name); found != nil {
+		return found.Value.String()
+	}
+	return ""
+}
+
+var processStart = readRealClock()
+
+// readRealClock also works inside synctest.Test, where t.Deadline panics and time.Now is simulated.
+func readRealClock() time.Duration {
+	var now syscall.Timeval
+	_ = syscall.Gettimeofday(&now)
+	return time.Duration(now.Nano())
 }
 
 func (c Chaos) askRuns(p *plan) (runs []*ChaosRun) {
@@ -137,7 +212,17 @@ func (c Chaos) askRuns(p *plan) (runs []*ChaosRun) {
 	}
 	for reply := p.ask("runs"); len(reply) >= 2; reply = reply[2:] {
 		count, _ := strconv.Atoi(reply[1])
-		runs = append(runs, newRun(newFaults(p, reply[0], names[:count], c.Links == Ordered, c.ElectionTimeout/10)))
+		run := newRun(newFaults(p, reply[0], names[:count], c.Links == Ordered, c.ElectionTimeout/10))
+		begun := p.ask("begin", reply[0])
+		if len(begun) < 3 {
+			return nil
+		}
+		voters, _ := strconv.Atoi(begun[0])
+		run.Voters = slices.Clone(names[:voters])
+		if begun[2] != "" {
+			fmt.Fprintln(os.Stderr, begun[2])
+		}
+		runs = append(runs, run)
 	}
 	return runs
 }
@@ -156,10 +241,10 @@ func newRun(f *faults) *ChaosRun {
 }
 
 // playTogether returns when all runs have ended, or when the plan has exited because a step blocks.
-func playTogether(test NetworkTest, runs []*ChaosRun, play func(*ChaosRun)) {
+func playTogether(runs []*ChaosRun, play func(*ChaosRun)) {
 	p, ended := runs[0].faults.plan, make(chan struct{}, len(runs))
 	for _, run := range runs {
-		go run.play(test, play, ended)
+		go run.play(play, ended)
 	}
 	looks := time.NewTicker(100 * runs[0].faults.wait)
 	defer looks.Stop()
@@ -177,29 +262,40 @@ func playTogether(test NetworkTest, runs []*ChaosRun, play func(*ChaosRun)) {
 	}
 }
 
-func (r *ChaosRun) play(test NetworkTest, play func(*ChaosRun), ended chan<- struct{}) {
-	hadFailed := test.Failed()
+func (r *ChaosRun) play(play func(*ChaosRun), ended chan<- struct{}) {
 	defer func() {
 		if cause := recover(); cause != nil {
-			r.Report(fmt.Errorf("panic: %v\n%s", cause, debug.Stack()))
+			text := fmt.Sprintf("panic: %v\n%s", cause, debug.Stack())
+			if r.faults.plan.isOfChild {
+				// No step has stopped this run's servers, so the next run needs a new process.
+				r.faults.plan.Lock()
+				r.faults.plan.tellError(text)
+				os.Exit(exitAfterPanic)
+			}
+			r.tellError(text, -1)
 		}
 		r.Report(r.Network.Close())
 		r.faults.plan.Lock()
 		defer r.faults.plan.Unlock()
-		if test.Failed() && !hadFailed {
-			// Any of the runs that play together may have called t.Error.
-			r.faults.plan.tell("error", "0", `"the test has reported an error, as with t.Error"`)
-		}
+		r.tellFailure()
 		r.faults.isOver = true
 		ended <- struct{}{}
 	}()
 	play(r)
 }
 
+// tellFailure needs the mutex. Any of the runs that play together may have called t.Error.
+func (r *ChaosRun) tellFailure() {
+	if r.hasNewFailure != nil && r.hasNewFailure() {
+		r.faults.plan.tellError("t.Error: the test has reported an error")
+	}
+}
+
 // Next gives the next step, or nil after the last. Finish each before you ask for the next.
 func (r *ChaosRun) Next() *ChaosStep {
 	r.faults.plan.Lock()
 	defer r.faults.plan.Unlock()
+	r.tellFailure()
 	reply := r.faults.ask("next")
 	if reply == nil || reply[0] == "end" {
 		return nil
@@ -226,36 +322,100 @@ func (r *ChaosRun) Answered(command string, state ...[]string) {
 		// A nil slice is an empty state too.
 		answer["state"] = append([]string{}, state[0]...)
 	}
-	r.tell("answered", answer)
+	r.tell("answered", toJSON(answer))
 }
 
-// Refused reports that a proposed command will never run. An error that leaves this open needs no call.
+// Refused reports that the command of a step "propose", "add" or "remove" will never run.
 func (r *ChaosRun) Refused(command string) {
-	r.tell("answered", map[string]interface{}{"id": command, "refused": true})
+	r.tell("answered", toJSON(map[string]interface{}{"id": command, "refused": true}))
 }
 
-// Report fails the test with an error of the Raft. It ignores nil and ErrWriteFailed.
-func (r *ChaosRun) Report(err error) {
-	if err != nil && !errors.Is(err, ErrWriteFailed) {
-		r.tell("error", err.Error())
+// Unknown reports that a proposal or a read has ended with an error, such as a timeout. It may still run.
+func (r *ChaosRun) Unknown(command string) {
+	r.tell("answered", toJSON(map[string]interface{}{"id": command, "unknown": true}))
+}
+
+// Note writes a text about a server into the trace, such as a line of its own log. The check ignores it.
+func (r *ChaosRun) Note(server interface{}, text string) {
+	_ = r.Trace.log(server, "note", func() (interface{}, error) { return text, nil })
+}
+
+// Report fails the test with an error of the Raft. It ignores nil, and an error that only wraps ErrWriteFailed.
+// Each other error in an errors.Join counts.
+func (r *ChaosRun) Report(err error) { r.report(err, r.faults.placeOf(r.Server)) }
+
+// ReportAt is Report for an error whose server you know.
+func (r *ChaosRun) ReportAt(server interface{}, err error) { r.report(err, r.find(fmt.Sprint(server))) }
+
+func (r *ChaosRun) report(err error, place int) {
+	for _, each := range withoutFailedWrites(err) {
+		kind := fmt.Sprintf("%T", each)
+		if strings.HasPrefix(kind, "*errors.") || strings.HasPrefix(kind, "*fmt.") {
+			kind = "error"
+		}
+		r.tellError(kind+": "+each.Error(), place)
 	}
 }
 
-func (r *ChaosRun) tell(kind string, value interface{}) {
-	// Texts, lists and maps of them always have a JSON form.
+func withoutFailedWrites(err error) (others []error) {
+	if err == nil {
+		return nil
+	}
+	if !errors.Is(err, ErrWriteFailed) {
+		return []error{err}
+	}
+	switch wrapper := err.(type) {
+	case interface{ Unwrap() []error }:
+		for _, each := range wrapper.Unwrap() {
+			others = append(others, withoutFailedWrites(each)...)
+		}
+	case interface{ Unwrap() error }:
+		others = withoutFailedWrites(wrapper.Unwrap())
+	}
+	return others
+}
+
+// tellError takes -1 for an unknown server.
+func (r *ChaosRun) tellError(text string, place int) {
+	line := toJSON(text)
+	if place >= 0 {
+		line += "\t" + strconv.Itoa(place)
+	}
+	if !r.tell("error", line) {
+		r.faults.plan.Lock()
+		defer r.faults.plan.Unlock()
+		r.faults.plan.tellError(text)
+	}
+}
+
+// tellError needs the mutex. It is for an error of all runs that play, or of an unknown one.
+func (p *plan) tellError(text string) {
+	p.tell("error", "0", toJSON(text))
+	_ = p.lines.Flush()
+}
+
+// tell gives false after the run.
+func (r *ChaosRun) tell(kind, text string) bool {
+	r.faults.plan.Lock()
+	defer r.faults.plan.Unlock()
+	r.tellTime()
+	r.faults.tell(kind, text)
+	_ = r.faults.plan.lines.Flush()
+	return !r.faults.isOver
+}
+
+// tellTime needs the mutex.
+func (r *ChaosRun) tellTime() {
+	if now := time.Now().UnixMilli(); now != r.toldTime {
+		r.toldTime = now
+		r.faults.tell("at", strconv.FormatInt(now, 10))
+	}
+}
+
+// toJSON is for texts, and for lists and maps of them. They always have a JSON form.
+func toJSON(value interface{}) string {
 	text, _ := json.Marshal(value)
-	f := r.faults
-	f.plan.Lock()
-	defer f.plan.Unlock()
-	if kind == "error" && f.isOver {
-		// The seed may be played again by now, but the error still counts.
-		f.plan.tell(kind, "0", string(text))
-	}
-	f.tell(kind, string(text))
-	if r.Server != "" {
-		// The process may be killed at any time.
-		_ = f.plan.lines.Flush()
-	}
+	return string(text)
 }
 
 // BeforeWrite is for each write to the storage. It may sleep, or return ErrWriteFailed and stop the server there.
@@ -331,8 +491,11 @@ func (r *ChaosRun) writeLine(server, event string, line []byte) error {
 		r.writes[server] = 0
 		mustAsk = mustAsk || asks == 2 || asks == 1 && !mayBeReply
 	}
+	r.tellTime()
 	if !mustAsk {
 		f.tell("log", text)
+		// A panic ends the process at once, and its last lines show why.
+		_ = f.plan.lines.Flush()
 	} else if reply := f.ask("send", text); reply == nil || reply[0] != "1" {
 		return errCutOff
 	}
@@ -365,7 +528,7 @@ func Join(address string, electionTimeout time.Duration) (*ChaosRun, error) {
 	if err != nil {
 		return nil, fmt.Errorf("rafttrace: the chaos test does not answer: %w", err)
 	}
-	p := &plan{connection: connection, lines: bufio.NewWriter(connection), replies: bufio.NewReader(connection)}
+	p := connectPlan(connection)
 	reply := p.ask("join", parts[1])
 	if len(reply) < 4 {
 		_ = connection.Close()
@@ -385,4 +548,222 @@ func Join(address string, electionTimeout time.Duration) (*ChaosRun, error) {
 	place, _ := strconv.Atoi(reply[1])
 	run.Server = f.servers[place]
 	return run, nil
+}
+
+func connectPlan(connection net.Conn) *plan {
+	return &plan{connection: connection, lines: bufio.NewWriter(connection), replies: bufio.NewReader(connection)}
+}
+
+// The rest of this file is about a panic in a goroutine, which ends its process.
+
+// crashWatcher turns the text of a panic into a line for the plan.
+const crashWatcher = `const text = require("node:fs").readFileSync(0, "utf8").trim();
+if (text) console.log("error\t0\t" + JSON.stringify(text));`
+
+// playWatched plays in this process. Another one outlives a panic, so that the report can name it.
+func (c Chaos) playWatched(test NetworkTest, p *plan, play func(*ChaosRun)) (bool, error) {
+	crashes, output, err := os.Pipe()
+	if err != nil {
+		return false, err
+	}
+	watcher := exec.Command("node", "--input-type=commonjs", "-e", crashWatcher)
+	watcher.Stdin, watcher.Stdout = crashes, p.input
+	if err := errors.Join(watcher.Start(), debug.SetCrashOutput(output, debug.CrashOptions{}), crashes.Close(), output.Close()); err != nil {
+		return false, err
+	}
+	defer watcher.Wait()
+	defer debug.SetCrashOutput(nil, debug.CrashOptions{})
+	return c.playAll(test, p, play), nil
+}
+
+var namesError = regexp.MustCompile(`(?im)^[^#\n]*(panic|fatal)`)
+
+// acceptsPanic says whether these arguments of the check, or their file of expectations, name an error of the Raft.
+func acceptsPanic(check []string) bool {
+	for at, argument := range check {
+		path, isFile := strings.CutPrefix(argument, "--expect=")
+		if isFile || at > 0 && check[at-1] == "--expect" {
+			// The plan reports a file that cannot be read.
+			content, _ := os.ReadFile(path)
+			argument = string(content)
+		}
+		if namesError.MatchString(argument) {
+			return true
+		}
+	}
+	return false
+}
+
+// A child process finds these in its environment: the call of Test that it plays, and the folder of its parent.
+const childCall, childFolder = "RAFTTRACE_CHAOS_CALL", "RAFTTRACE_CHAOS_FOLDER"
+
+// With this code, a child says that it has reported its panic itself.
+const exitAfterPanic = 86
+
+var calls = struct {
+	sync.Mutex
+	byTest map[string]int
+}{byTest: map[string]int{}}
+
+// nameCall gives a call of Test the same name in each process, because one test may make several.
+func nameCall(test NetworkTest) string {
+	calls.Lock()
+	defer calls.Unlock()
+	calls.byTest[test.Name()]++
+	return fmt.Sprintf("%s %d", test.Name(), calls.byTest[test.Name()])
+}
+
+func (c Chaos) playAsChild(test NetworkTest, call string, play func(*ChaosRun)) {
+	if call != os.Getenv(childCall) {
+		return
+	}
+	folder := os.Getenv(childFolder)
+	crashes, err := os.Create(filepath.Join(folder, "crash"))
+	if err == nil {
+		err = errors.Join(debug.SetCrashOutput(crashes, debug.CrashOptions{}), crashes.Close())
+	}
+	connection, dialError := net.Dial("unix", filepath.Join(folder, "plan"))
+	if err = errors.Join(err, dialError); err != nil {
+		test.Fatalf("rafttrace: %v", err)
+		return
+	}
+	defer connection.Close()
+	p := connectPlan(connection)
+	p.isOfChild = true
+	c.playAll(test, p, play)
+	// The parent runs the rest of the test.
+	if skipper, canSkip := test.(interface{ SkipNow() }); canSkip {
+		skipper.SkipNow()
+	}
+}
+
+// playInChildren starts this test again in a child process, and once more after each panic.
+func playInChildren(test NetworkTest, call string, p *plan) (hasPlayed bool, err error) {
+	for {
+		end, err := playInChild(test, call, p)
+		hasPlayed = hasPlayed || end.hasPlayed
+		switch {
+		case err != nil:
+			return hasPlayed, err
+		case end.isOver && end.exit != nil:
+			return hasPlayed, fmt.Errorf("the test has failed in its child process: %w", end.exit)
+		case end.isOver:
+			return hasPlayed, nil
+		case !end.hasPlayed:
+			return hasPlayed, fmt.Errorf("a child process has run %s, but has not reached this call (%v)", test.Name(), end.exit)
+		case end.crash != "":
+			p.tellError(end.crash)
+		case end.code != exitAfterPanic:
+			p.tellError(fmt.Sprintf("exit: the test's process has ended with the code %d", end.code))
+		}
+	}
+}
+
+// childEnd is how a child process has ended.
+type childEnd struct {
+	// Whether it has got a run, and whether the plan has no more.
+	hasPlayed, isOver bool
+	exit              error
+	code              int
+	crash             string
+}
+
+func playInChild(test NetworkTest, call string, p *plan) (end childEnd, err error) {
+	folder, err := os.MkdirTemp("", "chaos")
+	if err != nil {
+		return end, err
+	}
+	defer os.RemoveAll(folder)
+	listener, err := net.Listen("unix", filepath.Join(folder, "plan"))
+	if err != nil {
+		return end, err
+	}
+	defer listener.Close()
+	// A pipe would stay open in each server's process that outlives the child.
+	output, err := os.Create(filepath.Join(folder, "output"))
+	if err != nil {
+		return end, err
+	}
+	defer output.Close()
+	program, err := os.Executable()
+	if err != nil {
+		return end, err
+	}
+	child := exec.Command(program, listChildArguments(test.Name())...)
+	child.Dir, child.Env = firstFolder, append(os.Environ(), childCall+"="+call, childFolder+"="+folder)
+	child.Stdout, child.Stderr = output, os.Stderr
+	if err := child.Start(); err != nil {
+		return end, err
+	}
+
+	exited := make(chan error)
+	go func() {
+		exit := child.Wait()
+		_ = listener.Close()
+		exited <- exit
+	}()
+	if connection, err := listener.Accept(); err == nil {
+		end.hasPlayed, end.isOver = relay(connection, p)
+	}
+	end.exit = <-exited
+	crash, _ := os.ReadFile(filepath.Join(folder, "crash"))
+	end.code, end.crash = child.ProcessState.ExitCode(), strings.TrimSpace(string(crash))
+	return end, showOutput(test, output)
+}
+
+// A test may change its folder, and does so again in the child.
+var firstFolder, _ = os.Getwd()
+
+// listChildArguments keeps the user's flags. The counters of coverage go into the parent's folder, which adds them up.
+func listChildArguments(test string) []string {
+	own := []string{"-test.v=true", "-test.run=^" + strings.ReplaceAll(regexp.QuoteMeta(test), "/", "$/^") + "$"}
+	for _, name := range []string{"testlogfile", "bench", "fuzz", "trace", "coverprofile", "cpuprofile", "memprofile", "blockprofile", "mutexprofile"} {
+		own = append(own, "-test."+name+"=")
+	}
+	// The last of two equal flags counts.
+	flags := len(os.Args) - flag.NArg()
+	if os.Args[flags-1] == "--" {
+		flags--
+	}
+	return slices.Concat(os.Args[1:flags], own, os.Args[flags:])
+}
+
+// relay carries a child's lines. So the plan never gets half a line, and no reply is left for the next child.
+func relay(child net.Conn, p *plan) (hasPlayed, isOver bool) {
+	defer child.Close()
+	questions := []string{"runs", "begin", "next", "send", "write", "state", "address"}
+	for lines := bufio.NewReaderSize(child, 1<<16); !p.isGone; {
+		line, err := lines.ReadString('\n')
+		if err != nil {
+			break
+		}
+		line = line[:len(line)-1]
+		if word, _, _ := strings.Cut(line, "\t"); !slices.Contains(questions, word) {
+			p.tell(line)
+			continue
+		}
+		reply := p.ask(line)
+		if line == "runs" {
+			hasPlayed, isOver = hasPlayed || reply != nil, reply == nil
+		}
+		_, _ = io.WriteString(child, strings.Join(reply, "\t")+"\n")
+	}
+	return hasPlayed, isOver || p.isGone
+}
+
+var runnerLine = regexp.MustCompile(`^(=== |\s*--- (PASS|FAIL|SKIP): |(PASS|FAIL)$|coverage: )`)
+
+// showOutput gives the test's log what the child has logged and printed.
+func showOutput(test NetworkTest, output *os.File) error {
+	var log io.Writer = os.Stdout
+	if own, hasOwn := test.(interface{ Output() io.Writer }); hasOwn {
+		log = own.Output()
+	}
+	text, err := os.ReadFile(output.Name())
+	for line := range strings.Lines(string(text)) {
+		if line = strings.TrimRight(line, "\r\n"); !runnerLine.MatchString(line) {
+			fmt.Fprintln(log, strings.TrimPrefix(line, "    "))
+		}
+	}
+	return err
 }

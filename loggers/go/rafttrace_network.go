@@ -54,6 +54,8 @@ type Network struct {
 	failure error
 	// By a name that several servers have: the key of the one that has started last.
 	latest map[string]string
+	// By a sender and a receiver, for WrapAsync.
+	links map[[2]string]*link
 
 	// Nil while there are none.
 	faults *faults
@@ -75,7 +77,7 @@ type Node struct {
 // NewNetwork makes a network without faults, which logs to a trace.
 func NewNetwork(trace *WireTrace) *Network {
 	network := &Network{trace: trace, closed: make(chan struct{}), nodes: map[string]*Node{}, latest: map[string]string{}}
-	network.servers = trace.trace.servers
+	network.servers, network.links = trace.trace.servers, map[[2]string]*link{}
 	// If the trace continues an execution, the ids must be new. The file is longer than it has ids.
 	if file, err := trace.trace.file.Stat(); err == nil && len(trace.trace.restarted) > 0 {
 		network.firstID = file.Size()
@@ -279,6 +281,119 @@ func (node *Node) Wrap(peer interface{}, call Call) Call {
 			return response, nil
 		}) == nil
 	}
+}
+
+// AsyncCall is a call that returns at once. It later calls done once: with the reply, or with nil if it has failed.
+type AsyncCall = func(method string, args interface{}, done func(reply interface{}))
+
+// WrapAsync is Wrap for a Raft that replies by callback. On an ordered link, the requests arrive in the order of
+// their calls, and the replies in the order of their callbacks. No request waits for the reply to another.
+func (node *Node) WrapAsync(peer interface{}, call AsyncCall) AsyncCall {
+	n, from, to := node.network, node.life.server, fmt.Sprint(peer)
+	return func(method string, args interface{}, done func(reply interface{})) {
+		id, request, ended := n.nextID(), n.encode(from, args), make(chan struct{})
+		subject := subjectOf(method, request)
+		setField(request, "type", subject+"Request")
+		var once sync.Once
+		// A reply is logged only if the caller gets it.
+		end := func(reply interface{}, text jsonText) {
+			isFirst := false
+			if once.Do(func() { isFirst = true }); !isFirst {
+				return
+			}
+			close(ended)
+			if reply != nil && !node.logText("received", to, text) {
+				reply = nil
+			}
+			done(reply)
+		}
+		fail := func() { end(nil, nil) }
+		// The caller may change its arguments once this has returned.
+		text, kept := n.textOf(request, from, to, id), deepCopy(reflect.ValueOf(args))
+		node.post(to, text, fail, func() {
+			receiver := n.register(to)
+			if !receiver.logText("received", from, text) {
+				n.afterWait(fail)
+				return
+			}
+			go receiver.failIfGone(ended, fail)
+			call(method, deepCopy(kept).Interface(), func(reply interface{}) {
+				if reply == nil {
+					n.afterWait(fail)
+					return
+				}
+				response := n.encode(to, reply)
+				setField(response, "type", subject+"Response")
+				text, kept := n.textOf(response, to, from, id), deepCopy(reflect.ValueOf(reply))
+				receiver.post(from, text, fail, func() { end(kept.Interface(), text) })
+			})
+		})
+	}
+}
+
+// link keeps the order of the messages from one server to another.
+type link struct {
+	sync.Mutex
+	// It is closed when the last message so far has arrived.
+	last chan struct{}
+}
+
+// post logs a message, and calls arrive for each copy in another goroutine. It calls fail if none is on time.
+func (node *Node) post(to string, text jsonText, fail, arrive func()) {
+	n, from := node.network, node.life.server
+	faults, way, isUnordered := n.findFaults(), n.findLink(from, to), n.mayReorder()
+	way.Lock()
+	defer way.Unlock()
+	var copies []messageCopy
+	if node.logText("sent", to, text) {
+		copies = faults.takeFate(from, to)
+	}
+	isOnTime := false
+	for _, each := range copies {
+		if !each.isOnTime {
+			go faults.deliverLater(each, arrive)
+			continue
+		}
+		isOnTime = true
+		previous, own := way.last, make(chan struct{})
+		way.last = own
+		go func() {
+			defer close(own)
+			if previous != nil && !isUnordered {
+				<-previous
+			}
+			arrive()
+		}()
+	}
+	if !isOnTime {
+		n.afterWait(fail)
+	}
+}
+
+func (n *Network) findLink(from, to string) *link {
+	n.mutex.Lock()
+	defer n.mutex.Unlock()
+	ends := [2]string{from, to}
+	if n.links[ends] == nil {
+		n.links[ends] = &link{}
+	}
+	return n.links[ends]
+}
+
+// afterWait lets a failure take time, because a Raft may retry at once.
+func (n *Network) afterWait(fail func()) { time.AfterFunc(n.findFaults().waitOrDefault(), fail) }
+
+// failIfGone ends a call whose handler has not replied when its server stops, as a broken connection does.
+func (node *Node) failIfGone(ended <-chan struct{}, fail func()) {
+	n := node.network
+	for !node.hasStopped() && !(n.isClosed() && n.recording == nil) && n.findFaults().mayReach(node.life.server) {
+		select {
+		case <-ended:
+			return
+		case <-time.After(n.findFaults().waitOrDefault()):
+		}
+	}
+	fail()
 }
 
 // Applied logs that the state machine gets the command of the entry at this index.
@@ -518,9 +633,9 @@ func (node *Node) logText(event, peer string, text jsonText) bool {
 func (node *Node) log(event string, write func(*WireTrace) error) bool {
 	node.mutex.RLock()
 	defer node.mutex.RUnlock()
-	// While it shuts down, a server may still apply commands and take a snapshot. Its next incarnation would then
+	// While it shuts down, a server may still apply commands and write. Its next incarnation would then
 	// seem to skip them. Outside a chaos test, a single voter could commit what the copy of its storage lacks.
-	if node.isStopped && !(event == "applied" && node.network.isOfChaos) {
+	if node.isStopped && !((event == "applied" || event == "stored") && node.network.isOfChaos) {
 		return false
 	}
 	err := write(node.network.trace)
@@ -579,7 +694,11 @@ type plan struct {
 	lines      *bufio.Writer
 	replies    *bufio.Reader
 	isGone     bool
-	child      *exec.Cmd
+	// Both are nil if another process has started the plan.
+	child *exec.Cmd
+	input *os.File
+	// Whether that process is the parent of this one, and goes on after its panic.
+	isOfChild bool
 }
 
 func startPlan(options map[string]interface{}) (*plan, error) {
@@ -594,10 +713,12 @@ func startPlan(options map[string]interface{}) (*plan, error) {
 	p := &plan{child: exec.Command("node", program, "chaos-plan")}
 	// So its report also shows after a panic has ended this process.
 	p.child.Stderr = os.Stderr
-	input, err := p.child.StdinPipe()
+	read, input, err := os.Pipe()
 	if err != nil {
 		return nil, err
 	}
+	defer read.Close()
+	p.child.Stdin, p.input = read, input
 	output, err := p.child.StdoutPipe()
 	if err != nil {
 		return nil, err
@@ -741,6 +862,21 @@ func (f *faults) takeFate(from, to string) (copies []messageCopy) {
 		}
 	}
 	return copies
+}
+
+func (f *faults) waitOrDefault() time.Duration {
+	if f == nil {
+		return 10 * time.Millisecond
+	}
+	return f.wait
+}
+
+func (f *faults) mayReach(server string) bool {
+	if f == nil || f.placeOf(server) < 0 {
+		return true
+	}
+	_, isReachable, _ := f.look(messageCopy{receiver: f.placeOf(server)})
+	return isReachable
 }
 
 // look says how a copy stands now.

@@ -1,5 +1,5 @@
 /** The client of the chaos test in Go. The folder go/ has the tests that this file runs. */
-import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { readdirSync, readFileSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { makeTemporaryFolder } from "../../temporary.ts";
@@ -49,6 +49,27 @@ describe.runIf(has("go", "version"))("the chaos test in Go", () => {
     const { status, output } = runTest("TestCallsFollowThePlan");
     expect(output).toContain("--- PASS: TestCallsFollowThePlan");
     expect(status).toBe(0);
+  });
+
+  test("lets a Raft reply by callback, and ends each of its calls once", () => {
+    const { status, output } = runTest("TestRepliesByCallback");
+    expect(status, output).toBe(0);
+    expect(output).toContain("--- PASS: TestRepliesByCallback");
+  });
+
+  test("is never answered from Go's cache", () => {
+    const source = withLoggers("../chaos/go", "module cases\n\ngo 1.27\n");
+    // Go stores no result of a test that has read a new file, which would hide the bug.
+    for (const file of readdirSync(source, { recursive: true, encoding: "utf8" }))
+      utimesSync(join(source, file), 0, 0);
+    const runTwice = (name: string) => {
+      const command = `go test -trimpath -vet=off -run ^${name}$ .`;
+      const env = { LOCKSTEP_SEEDS: "1" };
+      expect(run(command, source, env).status).toBe(0);
+      return run(command, source, env).output;
+    };
+    expect(runTwice("NoSuchTest")).toContain("(cached)");
+    expect(runTwice("TestRaft")).toMatch(/^ok\s+cases\s+[\d.]+s/);
   });
 
   test("logs what a stopped server applies, until its restart", () => {

@@ -1,11 +1,12 @@
 /** Each place of docs/chaos.md in which a Raft in Go can have an error. */
-import type { ErrorRow } from "./row.ts";
+import { type ErrorRow, ONLY_STOPS } from "./row.ts";
 
 // All rows have the same program, so that Go compiles it once.
 const PROGRAM = `package cases
 
 import (
 	"errors"
+	"fmt"
 	"os"
 	"testing"
 	"time"
@@ -16,8 +17,21 @@ import (
 func TestChaos(t *testing.T) {
 	planted := errors.New("the planted bug")
 	chaos := rafttrace.Chaos{Links: rafttrace.Unordered, ElectionTimeout: 10 * time.Millisecond, Together: 2}
+	if os.Getenv("CHILD") != "" {
+		chaos.Check = []string{"--expect", "other.txt"}
+	}
 	chaos.Test(t, func(run *rafttrace.ChaosRun) {
 		step := run.Next()
+		afterFailedWrite := func(wrap func(error) error) {
+			for ; step != nil; step = run.Next() {
+				if step.Kind == "wait" {
+					if err := run.BeforeWrite("n1", false); err != nil {
+						fmt.Println("a write has failed")
+						run.Report(wrap(err))
+					}
+				}
+			}
+		}
 		switch os.Getenv("PLACE") {
 		case "the test's own step":
 			panic(planted)
@@ -31,6 +45,12 @@ func TestChaos(t *testing.T) {
 			}
 		case "an error, reported":
 			run.Report(planted)
+		case "an error beside a failed write":
+			afterFailedWrite(func(err error) error { return fmt.Errorf("stop: %w", errors.Join(err, planted)) })
+		case "no Raft, and a wrapped failed write":
+			afterFailedWrite(func(err error) error { return errors.Join(fmt.Errorf("no room: %w", err), err) })
+		case "an exit":
+			os.Exit(3)
 		case "t.Error":
 			t.Error(planted)
 		case "t.Fatal":
@@ -44,11 +64,13 @@ func TestChaos(t *testing.T) {
 }
 `;
 
+const OTHER_PANIC = "panic* replacedLeaderSends # another bug";
+
 function toRow(place: string, says?: RegExp, env: Record<string, string> = {}): ErrorRow {
   return {
-    name: `Go: ${place}`,
+    name: `Go${env.CHILD ? ", in a child process" : ""}: ${place}`,
     needs: ["go", "version"],
-    files: { "chaos_test.go": PROGRAM },
+    files: { "chaos_test.go": PROGRAM, "other.txt": OTHER_PANIC },
     commands: ["go test -trimpath -vet=off ."],
     env: { PLACE: place, LOCKSTEP_SEEDS: "1-2", ...env },
     ...(says && { says }),
@@ -57,17 +79,25 @@ function toRow(place: string, says?: RegExp, env: Record<string, string> = {}): 
 
 const BY_THE_TEST = /^(?=.*the planted bug)(?=.*the test has reported an error)/s;
 
+const BLOCKED =
+  /was blocked (in the step "start n\d"|before its first step) for 3 seconds.*The check of its traces says/s;
+
+/** If another panic is expected, the runs play in a child process. */
+const CHILD = { CHILD: "1" };
+
 export const GO: readonly ErrorRow[] = [
   toRow("the test's own step"),
   toRow("an error, reported"),
-  // A late request is delivered by a goroutine of its own, whose panic ends the process.
-  toRow("a called server", /panic: the planted bug/),
-  toRow("a goroutine", /panic: the planted bug.*The chaos test failed.*LOCKSTEP_SEEDS=1/s),
+  toRow("an error beside a failed write"),
+  toRow("no Raft, and a wrapped failed write", ONLY_STOPS),
+  toRow("a called server"),
+  toRow("a goroutine"),
   toRow("t.Error", BY_THE_TEST),
   toRow("t.Fatal", BY_THE_TEST),
-  toRow(
-    "a step that blocks",
-    /was blocked (in the step "start n\d"|before its first step) for 3 seconds.*The check of its traces says/s,
-    { LOCKSTEP_STEP_SECONDS: "3" },
-  ),
+  toRow("a step that blocks", BLOCKED, { LOCKSTEP_STEP_SECONDS: "3" }),
+  toRow("the test's own step", undefined, CHILD),
+  toRow("a goroutine", undefined, CHILD),
+  toRow("t.Fatal", BY_THE_TEST, CHILD),
+  toRow("an exit", /The chaos test failed.*has ended with the code 3/s, CHILD),
+  toRow("a step that blocks", BLOCKED, { ...CHILD, LOCKSTEP_STEP_SECONDS: "3" }),
 ];

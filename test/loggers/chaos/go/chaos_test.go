@@ -125,6 +125,25 @@ func TestRaft(t *testing.T) {
 	})
 }
 
+// The run with the seed 2 panics in a goroutine, just after a note.
+func TestKnownPanic(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		defer time.Sleep(time.Minute)
+		known := chaos
+		known.Virtual, known.Together, known.Check = true, 1, []string{"--expect", "known.txt"}
+		known.Test(t, func(run *rafttrace.ChaosRun) {
+			t.Log("plays the seed", run.Seed)
+			if run.Seed == 2 {
+				time.AfterFunc(20*timeout, func() {
+					run.Note("n1", "the last words")
+					panic("the known bug")
+				})
+			}
+			play(run)
+		})
+	})
+}
+
 func TestWithoutLinks(t *testing.T) { rafttrace.Chaos{ElectionTimeout: timeout}.Test(t, play) }
 
 func TestUnknownOffer(t *testing.T) {
@@ -183,6 +202,61 @@ func (p *pings) play(run *rafttrace.ChaosRun) {
 			count(&p.lost, !isAnswered && !hasCrashed)
 			time.Sleep(timeout / 10)
 		}
+	}
+}
+
+// callbacks counts the calls from n1 to n2. The handler of each replies only when the next one has begun.
+type callbacks struct {
+	begun, answered, failed, overtaken, wrong atomic.Int32
+}
+
+func (c *callbacks) play(run *rafttrace.ChaosRun) {
+	var node *rafttrace.Node
+	var lock sync.Mutex
+	latest, replyToLast := 0, func() {}
+	handle := func(_ string, args any, done func(any)) {
+		lock.Lock()
+		reply, number := replyToLast, args.(*ping).Number
+		count(&c.overtaken, number < latest)
+		latest, replyToLast = number, func() { done(args) }
+		lock.Unlock()
+		reply()
+	}
+	for step, number := run.Next(), 0; step != nil && number < 900; step = run.Next() {
+		switch step.Kind {
+		case "start":
+			if started := run.Network.Start(step.Server); step.Server == "n1" {
+				node = started
+			}
+		case "stop":
+			run.Network.Stop(step.Server)
+		case "wait":
+			for range 3 {
+				number++
+				c.begun.Add(1)
+				own := number
+				node.WrapAsync("n2", handle)("Ping", &ping{own}, func(reply any) {
+					count(&c.failed, reply == nil)
+					count(&c.answered, reply != nil)
+					count(&c.wrong, reply != nil && reply.(*ping).Number != own)
+				})
+			}
+			time.Sleep(timeout / 10)
+		}
+	}
+}
+
+func TestRepliesByCallback(t *testing.T) {
+	for _, links := range []rafttrace.Links{rafttrace.Unordered, rafttrace.Ordered} {
+		synctest.Test(t, func(t *testing.T) {
+			var c callbacks
+			rafttrace.Chaos{Links: links, ElectionTimeout: timeout, Runs: 3, Together: 3}.Test(withoutVerdict{t}, c.play)
+			time.Sleep(time.Minute)
+			begun, answered, failed, overtaken := c.begun.Load(), c.answered.Load(), c.failed.Load(), c.overtaken.Load()
+			if answered == 0 || failed == 0 || answered+failed != begun || c.wrong.Load() > 0 || overtaken > 0 != (links == rafttrace.Unordered) {
+				t.Errorf("links %d: of %d calls, %d answered, %d failed, %d overtaken, %d wrong", links, begun, answered, failed, overtaken, c.wrong.Load())
+			}
+		})
 	}
 }
 
