@@ -671,11 +671,14 @@ Committers(i) == LET claiming == {t \in Led : Decided[t] >= i}
                  IN  IF claiming # {} THEN {Min(claiming)}
                      ELSE {t \in Terms : (t \in Led \/ Unchecked(t) # {}) /\ CommittedBy(t) >= i}
 
+\* A sole voter may lead a term that no message names, and commit other entries than the known leaders have.
+MayCommitOwn(s, i) == (\E c \in Configurations \cup {First} : {s} \in SetsOf(c)) /\ \A t \in Led : Decided[t] < i
+
 MayApply ==
   \A n \in FirstApplied : E[n].index > Start =>
     LET i == E[n].index
     IN  /\ E[n].server \in Loners \/ (Committers(i) # {} /\ (IsTold(n, i) \/ HasCounted(n, i)))
-        /\ n \in Commands /\ Committers(i) # {} =>
+        /\ n \in Commands /\ Committers(i) # {} /\ ~MayCommitOwn(E[n].server, i) =>
              \E t \in Committers(i) : \A p \in At(Log[t], i) : \A entry \in EntriesAt(p) : entry.command = E[n].command
 
 \* The events of a server since its last restart, up to n.

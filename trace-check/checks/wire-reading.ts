@@ -85,6 +85,7 @@ function* checkEvents(
   const checker = new WireChecker(reader.header);
   const all: WireEvent[] = [];
   const gaps: Gap[] = [];
+  let hasClients = false;
   const takeGap = (gap: Gap) => {
     if (!gap.isFirst) {
       gaps.push(gap);
@@ -102,15 +103,18 @@ function* checkEvents(
     },
     takeGap,
     (event) => {
+      hasClients = true;
       checker.service.take(event);
       if (keepsEvents) all.push(event);
     },
   );
   const notes = gatherNotices(sections);
+  // A sole voter sends no message. In a chaos test, its clients and its commands are the evidence.
+  const servesAlone = hasClients && reader.header.voters.length === 1 && checker.coverage.Apply > 0;
   const ending = checker.end();
-  // A sole voter sends nothing, and can still commit before its write.
+  // Without clients, it can still commit before its write.
   const breaksDisk = checker.facts.findings.firsts.some(({ rule }) => rule in DISK_RULES);
-  if (checker.messages === 0 && !breaksDisk)
+  if (checker.messages === 0 && !servesAlone && !breaksDisk)
     rejectSilence(file, checker, [...notes.listLosses(), ...describeGaps(gaps).map(noteText)]);
   const { commitQuorum, votersChange } = reader.header;
   if (commitQuorum !== null && (votersChange || checker.coverage.ChangeConfiguration > 0)) {

@@ -35,6 +35,7 @@ import type { Accusation } from "../verdict/findings.ts";
 import { Question } from "../verdict/question.ts";
 import type { Findings, WireFinding } from "../violations/wire/findings.ts";
 import { appointmentIn, restsOnAbsence } from "../violations/wire/gaps.ts";
+import { findIgnoredTerm } from "../violations/wire/known-shapes.ts";
 import { HALF_COMMITS } from "../violations/wire/quorums.ts";
 import {
   ALL_WIRE_RULES,
@@ -98,6 +99,9 @@ interface Read extends ResultOf<typeof checkBestReading> {
   readonly reader: WireReader;
   readonly options: WireOptions;
 }
+
+const ADOPT_TERM =
+  "It should adopt the later term of each request, also of a snapshot, and stop leading.";
 
 /** Two lines show these, whatever other lines are missing. */
 const HARM_OF_TWO_LINES = ["OneLeaderPerTerm", "OneEntryPerIndex", "OneStatePerIndex"];
@@ -291,9 +295,14 @@ function* show(
   if (failing.kind === "observed")
     return showObserved(read, finding, [...evidence, failing], allBroken, eventAt);
   const snapshots = snapshotsBefore(checker.facts, failing, evidence);
-  const events = [...evidence, ...snapshots.map(yield* readEvents(reader, snapshots))];
+  const ignored = findIgnoredTerm(checker.facts, failing);
+  const further = ignored === undefined ? snapshots : [...snapshots, ignored];
+  const events = [...evidence, ...further.map(yield* readEvents(reader, further))];
   const background = yield* readBackground(reader, failing, events, finding);
-  const { drawn, remarks, instead } = background;
+  const { drawn } = background;
+  const remarks = new Map(background.remarks);
+  if (ignored !== undefined) remarks.set(ignored, "it answers a later term, and keeps its own");
+  const instead = ignored === undefined ? background.instead : ADOPT_TERM;
   const picture = pictureOf(
     executionName(first, header),
     header,

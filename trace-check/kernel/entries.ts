@@ -34,6 +34,8 @@ export interface Content {
   /** Whether it changes the voters in the spec, and whether that change is still unlogged. */
   readonly isChange: boolean;
   isUnloggedChange: boolean;
+  /** Whether a chaos test has asked its leader for that change. */
+  isPlanned?: boolean;
   /** Whether a state machine skipped it, and whether one got null for it. */
   isSkipped?: true;
   isNull?: true;
@@ -287,7 +289,9 @@ export class Entries {
   #excuseUnlogged(): void {
     const { excuses } = this.#reader;
     this.fixedVoters.finish();
-    for (const { firstLogged, isUnloggedChange, changedAt, skippedAt } of this.contents) {
+    for (const { firstLogged, isUnloggedChange, isPlanned, changedAt, skippedAt } of this
+      .contents) {
+      if (isPlanned) continue;
       if (isUnloggedChange) excuses.addAt("hiddenChange", changedAt);
       else if (firstLogged === undefined) excuses.addAt("unseenEmptyEntry", skippedAt);
     }

@@ -1,6 +1,7 @@
 /** What the kernel remembers about a server between its lines, besides the spec's state. */
 
 import { Offers } from "./assumptions/offers.ts";
+import { PlannedChanges } from "./assumptions/planned-changes.ts";
 import type { Context } from "./entries.ts";
 import { StateMachine } from "./machine.ts";
 import { NONE } from "./read/json.ts";
@@ -62,6 +63,7 @@ export class Host {
   /** By term: whether it has asked for votes, or has voted for another server. */
   readonly ballots = new Recent<number, "Ask" | "Vote">(KEPT_TERMS);
   readonly offers: Offers;
+  readonly plannedChanges = new PlannedChanges();
   readonly machine: StateMachine;
   /** The first line with a snapshot that is ahead of that state machine. */
   earlySnapshotLine: number | undefined;

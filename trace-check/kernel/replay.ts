@@ -20,7 +20,7 @@ import type { Lines } from "./read/lines.ts";
 import type { Line } from "./read/read-line.ts";
 import { claimsNothing, type Message } from "./read/read-message.ts";
 import type { IsNeeded } from "./recent.ts";
-import { type Observer, Spec, setOf, type Value } from "./spec.ts";
+import { type Observer, Spec, setOf, termOf, type Value } from "./spec.ts";
 import { compareInitial, entriesIn, finishStart, readFirstVoters, startOf } from "./start.ts";
 import { compareState, noteSnapshot } from "./state.ts";
 import { SUBJECTS } from "./subjects.ts";
@@ -120,7 +120,9 @@ export class Replay {
     const { reader, entries } = this.#context;
     need(this.#open === undefined, "the certificate ends inside a line");
     this.#lines.finish();
-    need(this.#hasComparedState || this.#network.hasCompared, SHOWS_NOTHING, {
+    // A sole voter sends no message. In a chaos test, its clients and its commands are the evidence.
+    const servesAlone = this.#lines.hasChaos && !this.#unseen.has("applied commands");
+    need(this.#hasComparedState || this.#network.hasCompared || servesAlone, SHOWS_NOTHING, {
       showsNothing: true,
     });
     // In one file, the order of the lines determines what a client could know at its request.
@@ -200,6 +202,7 @@ export class Replay {
     const sent = spec.take(name, server, ...args);
     this.#network.addStep(host, sends && sent);
     this.#announce(name, server);
+    if (name === "ChangeConfiguration") this.#explainChange(host);
     if (name === "Drop" && host.unchangedUpTo < Number.POSITIVE_INFINITY)
       host.unchangedUpTo = Math.min(host.unchangedUpTo, spec.lastIndex(server));
     if (sorts[0] !== "command") return;
@@ -211,6 +214,28 @@ export class Replay {
       entries.contentOf(entry).isUnloggedChange = false;
       if (name === "ChangeConfiguration") this.#unseen.delete("members");
     }
+  }
+
+  /** The server has just appended a change. A chaos test may have asked for it. */
+  #explainChange({ server, plannedChanges }: Host): void {
+    const { spec, entries } = this.#context;
+    const index = spec.lastIndex(server);
+    const entry = spec.entry(server, index);
+    const old =
+      index > 1
+        ? votersOf(configurationOf(spec.entry(server, index - 1)))
+        : { voters: this.#header.voters.toSorted((a, b) => a - b), newVoters: NONE };
+    const next = votersOf(configurationOf(entry));
+    entries.contentOf(entry).isPlanned = plannedChanges.explain(termOf(entry), old, next);
+  }
+
+  /** Follows the changes that a chaos test asks for, at the end of a line. */
+  #followPlan({ sent, planned }: Line, { server, shownTerm, plannedChanges }: Host): void {
+    const { spec } = this.#context;
+    if (sent.some(({ kind }) => kind === "Entries")) plannedChanges.lead();
+    if (planned === undefined) return;
+    const [role, term] = [spec.of<string>("role", server), spec.of("currentTerm", server)];
+    plannedChanges.ask(planned, { role, term, shownTerm });
   }
 
   /** @param own the line that has begun, if it is this server's */
@@ -297,6 +322,7 @@ export class Replay {
       host.isRecovering = true;
       host.machine.restart();
       this.#network.restart(host);
+      host.plannedChanges.restart(host.shownTerm);
     }
     host.storedTerm = line.storedTerm ?? host.storedTerm;
     for (const logged of line.received) {
@@ -363,6 +389,7 @@ export class Replay {
     if (line === this.#lastLogged) this.#rejections?.takeLine(line, host);
     if (this.#header.format === "wire") {
       host.isRecovering = false;
+      this.#followPlan(line, host);
       compareApplied(line, applied, host, this.#context);
       return;
     }

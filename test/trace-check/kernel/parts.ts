@@ -23,7 +23,7 @@ const PREDICATES: Readonly<Record<string, boolean>> = {
 const RECORDS = /xcuses\.(add|addAt|mark)$/;
 /** The files that only look for assumptions. A function of theirs that leads to a record counts as one. */
 const OF_ASSUMPTIONS =
-  /^(replies|echoes|offers|fixed-voters|rejections|kept-entries|removals|old-acks)\.ts$/;
+  /^(replies|echoes|offers|fixed-voters|rejections|kept-entries|removals|old-acks|planned-changes)\.ts$/;
 /** Calls that keep the evidence for a later record. */
 const KEEPS_EVIDENCE =
   /(\.showTerm|kept\.(acknowledge|lack|receive)|^addEntry|offers\.settle|#(withTerm|notRepeated)\.add|ballots\.set|#(removals\.take|change)|#all\.push)$/;

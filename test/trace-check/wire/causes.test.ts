@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { checkTraces } from "../../../trace-check/index.ts";
 import { check } from "../reports/run-check.ts";
 import { commitEarly, good, saveFiles, toText, voteTwice } from "../suite/traces.ts";
-import { EMPTY, entry, Script } from "./script.ts";
+import { change, EMPTY, entry, Script } from "./script.ts";
 
 const explain = async (script: Script) =>
   (await checkTraces(script)).divergences[0] ?? expect.fail("it has not failed");
@@ -49,13 +49,14 @@ test("LogMatching shows where two long commands differ", async () => {
 test.for([true, false])(
   "a late snapshot is blamed only if there is one: %s",
   async (hasSnapshot) => {
-    const script = new Script("1234", { voters: ["n1", "n2", "n3"] })
-      .elect(1, "2", 1)
-      .copy(1, "2", 1, EMPTY, [entry(1)]);
+    const script = new Script("1234")
+      .elect(1, "23", 1)
+      .copy(1, "23", 1, EMPTY, [entry(1)])
+      .copy(1, "2", 1, [1, 1], [change(1, "123")], 1);
     if (hasSnapshot) script.accept(script.snapshot(1, 2, 1, [1, 1]));
     else script.restart(2);
     const { knownFault, hints } = await explain(
-      script.elect(2, "4", 2, [1, 1]).commit(2, 2, [1, 1], 0),
+      script.elect(2, "4", 2, [2, 1]).commit(2, 2, [2, 1], 0),
     );
     expect(knownFault).toBe(hasSnapshot ? "lateSnapshotResetsMembers" : undefined);
     expect(hints.join().includes("forced recovery")).toBe(!hasSnapshot);

@@ -7,12 +7,13 @@ import type { MessageName, Reading } from "../certificate.ts";
 import type { Host } from "../host.ts";
 import { LineShape } from "../missing/gaps.ts";
 import { need, reject } from "../verdict.ts";
-import type { DecodedCall } from "./decode.ts";
+import type { DecodedCall, DecodedWireLine } from "./decode.ts";
 import { type Header, readHeader, type Section } from "./header.ts";
 import type { Ignored } from "./interpreter.ts";
 import { countValues, list } from "./json.ts";
 import { Mapping } from "./mapping.ts";
 import { PackedLines } from "./packed-lines.ts";
+import { readRefusal } from "./read-chaos.ts";
 import { type Line, readLine } from "./read-line.ts";
 import { isReply } from "./read-message.ts";
 import { Reader } from "./reader.ts";
@@ -46,6 +47,8 @@ export class Lines {
   values = 0;
   /** Whether the lines have begun in the order of their file. Separate files have no such order. */
   isInOrder = true;
+  /** Whether a wire trace has lines of a chaos test. */
+  hasChaos = false;
   readonly place: Place;
   readonly #sections: readonly Section[];
   readonly #header: Header;
@@ -90,6 +93,10 @@ export class Lines {
     const line = readLine(parsed.value as DecodedCall, true, this.reader);
     this.shape.add(line);
     this.packed.add(sectionNumber, parsed.line, line);
+    const { chaos } = parsed.value as DecodedWireLine;
+    if (chaos === undefined) return;
+    this.hasChaos = true;
+    this.packed.refused.add(readRefusal(chaos));
   }
 
   /** Takes and reads the line at a position. */

@@ -7,6 +7,8 @@ import { KINDS, type Kind, type Message } from "./read-message.ts";
 export class PackedLines {
   /** How many sends and receipts the lines have. */
   messages = 0;
+  /** The ids of the requests that a chaos test reports as rejected. `read` leaves those out. */
+  readonly refused = new Set<unknown>();
   /** A natural number stands for itself. Any other number is the complement of a place in `#others`. */
   #numbers = new Uint8Array(4096);
   readonly #others: unknown[] = [undefined, false, true];
@@ -34,7 +36,7 @@ export class PackedLines {
     for (const message of received) this.#putMessage(message);
     this.#put(sent.length);
     for (const message of sent) this.#putMessage(message);
-    this.#put(applied?.length);
+    this.#put(line.planned).#put(applied?.length);
     for (const { index, value, stateDigest } of applied ?? NONE) {
       const entry = this.#others[this.#entries.get(index as number) ?? 0] as Entry | undefined;
       const isCommand = value && isSame(value, entry?.command);
@@ -63,6 +65,7 @@ export class PackedLines {
       received: this.#getList(this.#getMessage) ?? NONE,
       sent: this.#getList(this.#getMessage) ?? NONE,
       state: NO_STATE,
+      planned: this.#getPlanned(),
       applied: this.#getList(this.#getApplied),
       asked: NONE,
       answered: NONE,
@@ -105,6 +108,11 @@ export class PackedLines {
       logEnd: this.#get(),
       isAboutVote: this.#get(),
     };
+  }
+
+  #getPlanned(): Line["planned"] {
+    const planned = this.#get<Line["planned"]>();
+    return planned && this.refused.has(planned.id) ? undefined : planned;
   }
 
   #getApplied(): Applied {

@@ -8,6 +8,7 @@ import {
   isPartOfLog,
 } from "./decode.ts";
 import { countValues, NONE, natural, toList } from "./json.ts";
+import { type PlannedChange, readPlannedChange } from "./read-chaos.ts";
 import { type Entry, readEntry } from "./read-entry.ts";
 import { type Message, readMessage } from "./read-message.ts";
 import { indexOfApplied, type Reader } from "./reader.ts";
@@ -73,6 +74,8 @@ export interface Line {
   readonly applied?: readonly Applied[] | undefined;
   readonly asked: readonly Asked[];
   readonly answered: readonly Answered[];
+  /** In a wire trace: the change of the voters that a chaos test asks this server for. */
+  readonly planned?: PlannedChange | undefined;
 }
 
 export const NO_STATE: State = {};
@@ -109,6 +112,7 @@ export function readLine(own: DecodedCall, isWire: boolean, reader: Reader): Lin
         if (refused) reader.leaveUnread("the index of a rejection", index);
         return { id, index: refused ? undefined : reader.progress(index) };
       }) ?? NONE,
+    planned: isWire ? readPlannedChange((own as DecodedWireLine).chaos, reader) : undefined,
   };
 }
 

@@ -3,7 +3,7 @@ import { joined } from "../../../src/support/text.ts";
 import type { At, WireEvent } from "../../read/wire/format.ts";
 import type { Facts } from "../../violations/wire/facts.ts";
 import type { WireFinding } from "../../violations/wire/findings.ts";
-import { fitKnownFault } from "../../violations/wire/known-shapes.ts";
+import { fitKnownFault, listSnapshotsSinceStart } from "../../violations/wire/known-shapes.ts";
 import type { Explanation, RowCause } from "./explain.ts";
 import { nameKnownFinding } from "./known-findings.ts";
 import { APPOINTED_LEADER } from "./set-up.ts";
@@ -52,7 +52,7 @@ export function nameFaults(
 ): Pick<Explanation, "known" | "knownFault" | "further"> {
   const identify = ({ rule, fits, at }: WireFinding) => {
     const event = eventAt(at);
-    const gotSnapshot = facts.server(event.server).snapshots.some((it) => it.at < at);
+    const gotSnapshot = listSnapshotsSinceStart(facts.server(event.server), at).length > 0;
     return nameKnownFinding(fitKnownFault(facts, event, rule) ?? fits, { gotSnapshot });
   };
 

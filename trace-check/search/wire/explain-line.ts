@@ -1,10 +1,12 @@
 /** Takes the steps that one line of a server needs. */
 
+import type { PlannedChange } from "../../kernel/read/read-chaos.ts";
 import type { Send } from "./copies.ts";
 import type { Decision } from "./decisions.ts";
 import { tryToLead } from "./election.ts";
 import { absorb, learnFromEarlierLeader } from "./follower.ts";
 import { commitKnown, commitUnsent } from "./leader.ts";
+import type { Entry } from "./log-tree.ts";
 import { mayElect } from "./quorums.ts";
 import { restart } from "./restart.ts";
 import type { Server } from "./server.ts";
@@ -26,6 +28,18 @@ export function explainLine(server: Server, line: Line): void {
   }
   const isWitness = server.history.header.witnesses.includes(server.id);
   if (!isWitness && !learnCommit(server, line.applied)) server.fail("Apply", "MayApply");
+  if (line.planned !== undefined) takePlanned(server, line.planned);
+}
+
+/** A request for a change counts only at a leader, so a candidate that has its votes leads now. */
+function takePlanned(server: Server, change: PlannedChange): void {
+  const { state, leadership } = server;
+  if (leadership === undefined) return;
+  if (state.role === "Candidate") {
+    advanceTo(server, state.term);
+    tryToLead(server, leadership.base);
+  }
+  if (state.role === "Leader") state.planned = [...state.planned, change];
 }
 
 /** A reply that may promise nothing must not take the server out of a term that it still needs. */
@@ -93,7 +107,20 @@ function commitAlone(server: Server, index: number): boolean {
     let term = state.term + 1;
     while (history.leaderships.has(term)) term++;
     advanceTo(server, term);
-    if (!tryToLead(server, state.log)) return false;
+    if (!tryToLead(server, findKept(server))) return false;
   }
   return commitUnsent(server, index);
+}
+
+/**
+ * The log with which a sole voter begins a silent term. The search takes each entry that has
+ * arrived, but the server may have rejected it. An entry of its own fits any applied command.
+ */
+function findKept({ state, history, id }: Server): Entry {
+  const least = Math.max(state.promised, state.commitIndex, state.log.configuration.index);
+  const isForeign = ({ term }: Entry) => (history.leaderships.get(term)?.leader ?? id) !== id;
+  let kept = state.log;
+  while (kept.index > least && isForeign(kept) && !history.mentions.isSkipped(kept.index))
+    kept = kept.parent;
+  return kept;
 }

@@ -25,7 +25,7 @@ export class History {
   readonly trunk: Entry;
   /** No server can have committed more. */
   readonly longestLog: number;
-  readonly #mentions: Mentions;
+  readonly mentions: Mentions;
   readonly #inOrder: Leadership[] = [];
   /** By term: the last of its entries in a proposed start. */
   readonly #tips = new Map<number, Entry>();
@@ -34,8 +34,8 @@ export class History {
   /** @throws Rejection if the logs are too long */
   constructor(header: Header, all: Mentions, proposed?: Start) {
     this.header = header;
-    this.#mentions = all;
-    const terms = [...this.#mentions.terms].sort(([a], [b]) => a - b);
+    this.mentions = all;
+    const terms = [...this.mentions.terms].sort(([a], [b]) => a - b);
     const logged = terms.reduce((sum, [, { logged }]) => sum + logged.size, 0);
     this.longestLog = MAX_UNSENT_ENTRIES + all.lines + logged;
     this.#entriesLeft = this.longestLog;
@@ -50,8 +50,8 @@ export class History {
       if (term > 0 && leader > 0) trunk = this.#lead(term, leader, mentions).last;
     }
     this.trunk = trunk;
-    const committed = trunk.upTo(this.#mentions.committed);
-    assignVoters(header, this.#inOrder, this.#mentions, committed);
+    const committed = trunk.upTo(this.mentions.committed);
+    assignVoters(header, this.#inOrder, this.mentions, committed);
   }
 
   /** The log that ends with this entry. Undefined if no leader can have written it. */
@@ -92,7 +92,7 @@ export class History {
     const { startIndex } = this.header;
     let log = empty;
     // A single voter may have written the entries of earlier terms itself, without a message.
-    const firstTerm = empty.configuration.voters.length === 1 ? 1 : this.#mentions.firstTerm;
+    const firstTerm = empty.configuration.voters.length === 1 ? 1 : this.mentions.firstTerm;
     // Above the first entry with a term, the term 0 stands for one that a leader no longer knows.
     const written = terms.find(([term, { highest }]) => term > 0 && highest > 0)?.[1].lowest;
     for (const [term, { lowest, highest: named }] of terms) {
@@ -115,7 +115,7 @@ export class History {
     const { claims, before, highest } = mentions;
     const claim = claims.get(leader);
     const point = claim === undefined || this.isAfterElection(term, ...claim) ? before : claim;
-    const base = (point && this.find(...point)) ?? this.#guessBase(leader, mentions);
+    const base = (point && this.find(...point)) ?? this.#guessBase(term, leader, mentions);
     const leadership = { term, leader, base, last: this.#extend(base, highest, term) };
     this.leaderships.set(term, leadership);
     this.#inOrder.push(leadership);
@@ -123,19 +123,21 @@ export class History {
   }
 
   /** A single voter asks nobody for a vote. It has the latest entries that it can have. */
-  #guessBase(leader: number, { lowest }: TermMentions): Entry {
+  #guessBase(own: number, leader: number, { lowest, tip }: TermMentions): Entry {
+    const taken = tip && tip[1] < own ? this.find(...tip)?.upTo(lowest - 1) : undefined;
     for (let position = this.#inOrder.length - 1; position >= 0; position--) {
       const earlier = this.#inOrder[position] as Leadership;
       const { term, base, last } = earlier;
       if (base.index >= lowest) continue;
+      if (taken !== undefined && (earlier.leader !== leader || !last.has(taken))) continue;
       if (earlier.leader === leader) {
         // The entries between may be of either term. The earlier one needs no further election.
         if (Number.isFinite(lowest)) earlier.last = this.#extend(last, lowest - 1, term);
         return earlier.last.upTo(lowest - 1);
       }
-      const received = this.#mentions.terms.get(term)?.received.get(leader) ?? 0;
+      const received = this.mentions.terms.get(term)?.received.get(leader) ?? 0;
       if (received > 0) return last.upTo(Math.min(received, lowest - 1));
     }
-    return this.start;
+    return taken ?? this.start;
   }
 }

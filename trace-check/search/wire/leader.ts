@@ -1,4 +1,5 @@
 /** A leader appends its entries and commits them, each as late as it can. */
+import { votersAfter } from "../../kernel/read/read-chaos.ts";
 import type { Voters } from "../../kernel/read/read-entry.ts";
 import { commitMost, tryToCommit } from "./commits.ts";
 import { endOf } from "./copies.ts";
@@ -6,7 +7,7 @@ import type { Decision } from "./decisions.ts";
 import { tryToLead } from "./election.ts";
 import { absorb, learnFromEarlierLeader, matchCommits } from "./follower.ts";
 import type { Leadership } from "./log-tree.ts";
-import { Entry } from "./log-tree.ts";
+import { areSame, Entry } from "./log-tree.ts";
 import { isQuorum, mayFollow, needsOwnCommit, smallerQuorums } from "./quorums.ts";
 import type { Server } from "./server.ts";
 import { Stuck } from "./stuck.ts";
@@ -82,15 +83,31 @@ export function commitUnsent(server: Server, index: number): boolean {
   const suffices = (voters: Voters) => isQuorum(voters, history.header.commitQuorum, holds);
   if (!suffices(state.log.configuration)) {
     const voters = unsentChanges(server).find(suffices);
-    if (voters === undefined || append(server, new Entry(state.log, state.term), voters))
-      return false;
+    if (voters === undefined) return false;
+    // The commands that wait for this change lie before it.
+    const gap = history.mentions.findGap(state.log.index + 1);
+    while (state.log.index + 1 < gap && gap <= history.mentions.committed)
+      append(server, new Entry(state.log, state.term), undefined);
+    if (append(server, new Entry(state.log, state.term), voters)) return false;
   }
   while (state.log.index < own) append(server, new Entry(state.log, state.term), undefined);
   return tryToCommit(server, index);
 }
 
-function unsentChanges({ history, state, id }: Server): readonly Voters[] {
-  return history.header.votersChange ? smallerQuorums(state.log.configuration, id) : [];
+/** The changes that a chaos test has asked for come first, because they need no assumption. */
+function unsentChanges(server: Server, suggested: readonly Voters[] = []): readonly Voters[] {
+  const { history, state, id } = server;
+  if (!history.header.votersChange) return suggested;
+  const planned = listPlanned(server).filter((it) => it !== undefined);
+  return [...planned, ...suggested, ...smallerQuorums(state.log.configuration, id)];
+}
+
+/** For each open request of a chaos test: the voters after it, unless it changes nothing. */
+function listPlanned({ state }: Server): readonly (Voters | undefined)[] {
+  return state.planned.map((change) => {
+    const voters = votersAfter(state.log.configuration, change);
+    return voters?.length ? { voters, newVoters: [] } : undefined;
+  });
 }
 
 /** @returns the guard that forbids it, if any */
@@ -98,7 +115,7 @@ function appendNext(server: Server, last: Entry): string | undefined {
   const entry = last.upTo(server.state.log.index + 1);
   // Only the first of the unsent entries is tried as a change. The later ones would need more.
   const asked = entry.asked === undefined ? [] : [entry.asked];
-  const changes = entry.isFirstPrivate ? [...asked, ...unsentChanges(server)] : [];
+  const changes = entry.isFirstPrivate ? unsentChanges(server, asked) : [];
   if (changes.length === 0) return append(server, entry, entry.voters);
   const name = `changes at ${entry.index} of ${entry.term}`;
   const answer = server.choices.choose(name, server.now, 1 + changes.length);
@@ -128,6 +145,8 @@ function append(server: Server, entry: Entry, voters: Voters | undefined): strin
     const waits = needsOwnCommit(now, next) && !history.header.goesByApplied;
     if (waits && !tryToCommit(server, state.firstOwnIndex)) return "OwnTermIsCommitted";
     server.take("ChangeConfiguration", [next.voters, next.newVoters, next.middleSets ?? []]);
+    const used = listPlanned(server).findIndex((it) => it !== undefined && areSame(it, next));
+    if (used >= 0) state.planned = state.planned.toSpliced(used, 1);
   }
   state.log = entry;
   state.agreed = entry.index;

@@ -5,8 +5,7 @@ import { NONE } from "../../kernel/read/json.ts";
 import { isWholeChange, joinSets, type Voters } from "../../kernel/read/read-entry.ts";
 import type { Line } from "../../kernel/read/read-line.ts";
 import type { Message } from "../../kernel/read/read-message.ts";
-
-export type Point = readonly [index: number, term: number];
+import { type Point, Tip } from "./tips.ts";
 
 export class TermMentions {
   /** The server that leads in its messages, or that names an entry of it before it hears of one. */
@@ -23,6 +22,8 @@ export class TermMentions {
   highest = 0;
   /** The entry before the first of this term, if a message shows both. */
   before: Point | undefined;
+  /** The last entry that its leader had taken from others, when it first named this term. */
+  tip: Point | undefined;
   /** By candidate: the end of its log. */
   readonly claims = new Map<number, Point>();
   /** By candidate: the servers that it asks for their votes, and itself. */
@@ -39,8 +40,8 @@ export class TermMentions {
       this.claims.set(candidate, claim);
   }
 
-  confirmLeader(server: number): void {
-    if (!this.isLeaderSure) this.leader = server;
+  confirmLeader(server: number, tip: Tip | undefined): void {
+    if (!this.isLeaderSure) [this.leader, this.tip] = [server, tip?.point];
     this.isLeaderSure = true;
   }
 }
@@ -53,6 +54,11 @@ export class Mentions {
   committed = 0;
   /** The lowest index that a request with entries, or a heartbeat, follows. */
   lowestPrevious = Number.POSITIVE_INFINITY;
+  /** The indexes at which a state machine gets a command, and the other applied ones. */
+  readonly #commands = new Set<number>();
+  readonly #applied = new Set<number>();
+  /** By server. */
+  readonly #tips: Tip[] = [];
   lines = 0;
   readonly #servers: ReadonlyMap<string, number>;
 
@@ -64,16 +70,38 @@ export class Mentions {
   /** Only the lines of one server must be in order. Receipts count, because a send may be lost. */
   add({ server, sent, received, applied = NONE }: Line): void {
     this.lines++;
-    for (const message of received) this.#read(message, false);
-    for (const message of sent) this.#read(message, true);
+    this.#tips[server] ??= new Tip();
+    const tip = this.#tips[server];
+    for (const message of received) {
+      this.#read(message, false);
+      tip.receive(message);
+    }
+    for (const message of sent) {
+      this.#read(message, true);
+      tip.send(message);
+    }
     for (const { index = 0, value } of applied) {
       this.committed = Math.max(this.committed, index);
+      if (value !== undefined && value !== null && !isWholeChange(value)) this.#commands.add(index);
+      else this.#applied.add(index);
       if (!isWholeChange(value)) continue;
       // A server that applies an entry has written it, unless it has heard of its term.
       const { logged } = this.#name({ from: server, to: server }, true, index, value.term);
       const { sets = [] } = decodeMembers(value.configuration) ?? {};
       logged.set(index, joinSets(sets.map((names) => this.#number(names))));
     }
+  }
+
+  /** The first index from this one on at which no state machine gets a command. A change may be there. */
+  findGap(from: number): number {
+    let index = from;
+    while (this.#commands.has(index)) index++;
+    return index;
+  }
+
+  /** Whether this index is committed, and no line applies it. */
+  isSkipped(index: number): boolean {
+    return index <= this.committed && !this.#commands.has(index) && !this.#applied.has(index);
   }
 
   /** The kernel rejects a change with an unknown name, so the search may leave it out. */
@@ -97,7 +125,7 @@ export class Mentions {
     if (index === 0) return mentions;
     mentions.leader ||= from;
     if (!isSent) mentions.hasHeard[to] = true;
-    else if (!mentions.hasHeard[from]) mentions.confirmLeader(from);
+    else if (!mentions.hasHeard[from]) mentions.confirmLeader(from, this.#tips[from]);
     mentions.lowest = Math.min(mentions.lowest, index);
     if (index > mentions.highest) mentions.firstWithHighest = from;
     mentions.highest = Math.max(mentions.highest, index);
@@ -121,7 +149,7 @@ export class Mentions {
     if (kind === "Entries") this.lowestPrevious = Math.min(this.lowestPrevious, index);
     const own = this.#of(term);
     if (kind === "Entries") {
-      own.confirmLeader(from);
+      own.confirmLeader(from, isSent ? this.#tips[from] : undefined);
       own.sender ||= from;
     } else {
       own.addClaim(from, [index, indexTerm], term);

@@ -1,5 +1,6 @@
 /** One server during the search: its variables of SafeRaft, and the steps that it has taken. */
 import { NONE } from "../../kernel/read/json.ts";
+import type { PlannedChange } from "../../kernel/read/read-chaos.ts";
 import { type Agenda, Inbox, type Request } from "./agenda.ts";
 import { Choices } from "./choices.ts";
 import type { Send } from "./copies.ts";
@@ -54,6 +55,8 @@ export class State {
   /** By server: the highest acknowledgement that has arrived, and the highest index counted. */
   acks: readonly (Send | undefined)[] = NONE;
   matchIndex: readonly number[] = NONE;
+  /** The changes that a chaos test has asked it for as the leader of this term, and that it has not made. */
+  planned: readonly PlannedChange[] = NONE;
 
   incarnation = 0;
   /** How many of its decisions it has passed. */
@@ -168,6 +171,7 @@ export class Server {
     state.agreed = 0;
     state.acks = NONE;
     state.matchIndex = NONE;
+    state.planned = NONE;
     state.acksSeen = 0;
     this.rereadRequests();
   }

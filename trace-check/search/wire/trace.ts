@@ -4,6 +4,7 @@ import { firstPosition } from "../../../src/support/collections.ts";
 import type { Move } from "../../kernel/certificate.ts";
 import { NONE } from "../../kernel/read/json.ts";
 import type { PackedLines } from "../../kernel/read/packed-lines.ts";
+import type { PlannedChange } from "../../kernel/read/read-chaos.ts";
 import { claimsNothing, type Message } from "../../kernel/read/read-message.ts";
 import { type Copies, type CopiesTable, hashCopies, type Send } from "./copies.ts";
 import { Mentions } from "./mentions.ts";
@@ -19,6 +20,8 @@ export class Line {
   isRestart = false;
   /** The highest index that it applies, or 0. */
   applied = 0;
+  /** The change that a chaos test asks its server for. */
+  planned: PlannedChange | undefined = undefined;
   /** If the trace lacks this line: the move that begins it. */
   lost: Extract<Move, { 0: "lost" }> | undefined;
 
@@ -84,7 +87,14 @@ export class Trace {
 
   read(known: CopiesTable, position = -1): Line | undefined {
     if (position < 0) return undefined;
-    const { server, received, sent, isRestart, applied = NONE } = this.packed.read(position);
+    const {
+      server,
+      received,
+      sent,
+      isRestart,
+      planned,
+      applied = NONE,
+    } = this.packed.read(position);
     const line = new Line(
       position,
       server,
@@ -92,6 +102,7 @@ export class Trace {
       findCopies(known, sent, isEvidence),
     );
     line.isRestart = isRestart;
+    line.planned = planned;
     for (const { index = 0 } of applied) line.applied = Math.max(line.applied, index);
     return line;
   }

@@ -24,12 +24,17 @@ export function assignVoters(
     const changes = [...logged]
       .filter(([, voters]) => voters !== undefined)
       .sort(([a], [b]) => a - b);
+    let gap = 0;
     for (const entry of last.after(base)) {
+      // An entry that is applied as a command is no change, if a later one can be that.
+      if (gap < entry.index) gap = mentions.findGap(entry.index);
+      const mayWait = entry.index < gap && gap <= last.index && !logged.has(gap);
       entry.isLogged = logged.has(entry.index);
       entry.isPrivate = !entry.isLogged && !committed.has(entry);
       entry.voters = logged.get(entry.index);
+      const mayChange = header.votersChange || entry.parent.configuration.index > 0;
       if (entry.isLogged) insertChangeBefore(entry, mentions);
-      else if (!entry.isPrivate && (header.votersChange || entry.parent.configuration.index > 0))
+      else if (!entry.isPrivate && mayChange && !(mayWait && committed.has(last.upTo(gap))))
         entry.voters = votersAlone(entry, leader, findNextChange(changes, entry));
       entry.configure(entry.voters);
     }

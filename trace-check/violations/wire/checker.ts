@@ -41,6 +41,7 @@ import { checkAcknowledgements, checkPromises } from "./followers.ts";
 import { Gaps } from "./gaps.ts";
 import { boundHiddenCommits } from "./hidden-commits.ts";
 import { Holdings } from "./holdings.ts";
+import { noteSigns } from "./known-shapes.ts";
 import type { Ended } from "./leaders.ts";
 import { checkLosses, collectLogEnd } from "./losses.ts";
 import { checkDigest, checkJumps, checkSnapshotVoters } from "./machines.ts";
@@ -136,6 +137,7 @@ export class WireChecker {
       this.#situations.take(server, event);
       if (message.entries?.length)
         server.reach = Math.max(server.reach, (message.prevLogIndex ?? 0) + message.entries.length);
+      noteSigns(server, event);
       if (!isRequest && event.kind === "sent")
         noteSentReply(server, event, isPositiveReply(message));
       if (isRequest) collectRequest(facts, server, event);

@@ -280,6 +280,8 @@ export class Commits {
   #requireCommand({ server, at, command, term: shownTerm }: Applied, index: number): void {
     if (command === undefined) return;
     const { facts } = this.#ended;
+    // `MayCommitOwn` of spec/checker/Wire.tla.
+    if (index > this.claimed && this.#ended.members.soleVoters.has(server)) return;
     // A leader whose lines are missing may have committed another entry.
     if (index > this.claimed && index <= this.#ended.findHiddenCommit(facts.lastTerm)) return;
     // The first entry that contradicts the command. It is reported only if no other term's entry

@@ -144,6 +144,10 @@ export class WireServer {
   readonly appliedWithoutCommand = new Set<number>();
   /** The snapshots that it has received. */
   readonly snapshots: WireRequest[] = [];
+  /** By term: its first message with it, and its first such reply to a leader of a later term. */
+  readonly signs = new Map<number, { readonly firstSent: At; ignoresLater?: At }>();
+  /** The snapshots that it has rejected, or that are only a part. */
+  readonly uninstalled = new Set<At>();
   /** Its replies whose matchIndex covers a snapshot, each with the requests that it may answer. */
   readonly installations: { at: At; term: number; requests: readonly WireRequest[] }[] = [];
   /**

@@ -2,7 +2,14 @@
 
 import { byKey } from "../../../src/support/collections.ts";
 import type { At } from "../../read/wire/format.ts";
-import { type Acceptance, type Ballot, type Claim, eventsOf, type WireServer } from "./facts.ts";
+import {
+  type Acceptance,
+  type Ballot,
+  type Claim,
+  eventsOf,
+  type Tenure,
+  type WireServer,
+} from "./facts.ts";
 import type { Ended } from "./leaders.ts";
 import { isLater, type LogPoint, nameOf } from "./logs.ts";
 import { namedBy, type WireRequest } from "./requests.ts";
@@ -51,11 +58,18 @@ export function checkAcknowledgements(
       at: uncompared.at,
       evidence: eventsOf(uncompared),
       indexes: [uncompared.index],
-      fits: "acknowledgesStaleLog",
+      fits: mayHaveOldEntry(server, term, uncompared) ? "acknowledgesStaleLog" : undefined,
       text,
     });
   }
   checkWithoutIds(ended, server);
+}
+
+/** Whether a server may have had an entry at this index before a term. If not, it has only miscounted. */
+function mayHaveOldEntry(server: WireServer, term: number, { index }: Claim): boolean {
+  const mayHave = ([its, { led, compared }]: [number, Tenure]) =>
+    its < term && (led !== undefined || compared >= index);
+  return server.missing.isAny || server.tenures.entries().some(mayHave);
 }
 
 /** `AcknowledgesUnheld` of spec/checker/Wire.tla. Without an id, only its matchIndex says what a reply accepts. */

@@ -1,8 +1,9 @@
 /** The shapes that known faults of libraries have in a wire trace. A name changes no verdict. */
-import type { At, WireEvent } from "../../read/wire/format.ts";
+import type { At, MessageEvent, WireEvent } from "../../read/wire/format.ts";
 import type { KnownFault } from "../../verdict/known-faults.ts";
-import { eventsOf, type Facts, type Tenure } from "./facts.ts";
+import { eventsOf, type Facts, type Tenure, type WireServer } from "./facts.ts";
 import { isJoint } from "./members.ts";
+import { isQuorum } from "./quorums.ts";
 import { endOf, type WireRequest } from "./requests.ts";
 
 interface Shape {
@@ -58,11 +59,56 @@ export function fitKnownFault(
   return SHAPES.find((shape) => mayBreak(shape) && shape.fits(facts, event))?.fault;
 }
 
-/** Whether it is a request that a server sends after it has led or followed in a later term. */
+/** Records what tells a known bug from one that only looks like it. No rule reads this. */
+export function noteSigns(server: WireServer, { kind, message, at }: MessageEvent): void {
+  const { type, to, term, id, success } = message;
+  if (kind === "received") {
+    if (message.done === false) server.uninstalled.add(at);
+    return;
+  }
+  const signs = server.signs.getOrInsertComputed(term, () => ({ firstSent: at }));
+  if (type.endsWith("Request") || type === "RequestVoteResponse") return;
+  const route = server.route(false, to);
+  const request = id === undefined ? route.lastOfLeader : route.named(id).at(-1);
+  if (request?.kind !== "entries" && request?.kind !== "snapshot") return;
+  if (request.term > term) signs.ignoresLater ??= at;
+  if (request.kind === "snapshot" && success === false) server.uninstalled.add(request.at);
+}
+
+/**
+ * For a leader's request: the reply that shows that its sender has never adopted a later term. One
+ * such reply alone does not, because a handler may fill it in before it adopts the term.
+ */
+export function findIgnoredTerm(facts: Facts, event: WireEvent): At | undefined {
+  if (event.kind !== "sent" || !OF_LEADER.includes(event.message.type)) return undefined;
+  const { signs } = facts.server(event.server);
+  const { term } = event.message;
+  const reply = signs.get(term)?.ignoresLater;
+  if (reply === undefined || reply > event.at) return undefined;
+  const hasAdopted = signs
+    .entries()
+    .some(([it, { firstSent }]) => it > term && firstSent < event.at);
+  return hasAdopted ? undefined : reply;
+}
+
+/** The snapshots that a server has got since its last restart before an event. */
+export function listSnapshotsSinceStart({ snapshots, restarts }: WireServer, at: At) {
+  const startedAt = restarts.findLast((it) => it < at) ?? -1;
+  return snapshots.filter((it) => startedAt < it.at && it.at < at);
+}
+
+/** The snapshots that a server may have installed before an event. */
+function listInstalled({ snapshots, uninstalled }: WireServer, at: At): readonly WireRequest[] {
+  return snapshots.filter((it) => it.at < at && !uninstalled.has(it.at));
+}
+
+/** Whether a leader sends a request after it has led or followed in a later term, with no restart since. */
 function isOfReplacedLeader(facts: Facts, event: WireEvent): boolean {
   if (event.kind !== "sent") return false;
   const { type, from, term, entries, lastIncludedTerm, prevLogTerm } = event.message;
-  if (!OF_LEADER.includes(type)) return false;
+  const leader = facts.leaders.get(term)?.server.name ?? from;
+  if (!OF_LEADER.includes(type) || leader !== from) return false;
+  if (findIgnoredTerm(facts, event) !== undefined) return false;
   // A wrapper may log the receipt of a request that a partition then drops. So it needs its reply.
   const listSigns = ({ led, acknowledgements: [first] }: Tenure) => [
     led,
@@ -70,7 +116,9 @@ function isOfReplacedLeader(facts: Facts, event: WireEvent): boolean {
   ];
   // An entry of the later term shows too that such a request has arrived.
   const lastTerm = entries?.at(-1)?.term ?? lastIncludedTerm ?? prevLogTerm ?? 0;
-  const isBefore = (at: At | undefined) => at !== undefined && at < event.at;
+  // The late thread ends with its process. A server that goes back after a restart has lost its term.
+  const startedAt = facts.server(from).restarts.findLast((at) => at < event.at) ?? -1;
+  const isBefore = (at: At | undefined) => at !== undefined && startedAt < at && at < event.at;
   return [...facts.server(from).tenures].some(
     ([later, tenure]) =>
       later > term &&
@@ -96,19 +144,20 @@ export function commitsLaterEntry(facts: Facts, late: WireEvent, leaving: WireEv
   );
 }
 
-/** Whether a candidate claims an entry at or behind the end of a snapshot that it has got, and of an earlier term. */
+/** Whether a candidate claims an entry at or behind the end of a snapshot that it has installed, and of an earlier term. */
 function claimsConflictingTail(facts: Facts, event: WireEvent): boolean {
   if (event.kind !== "sent" || event.message.type !== "RequestVoteRequest") return false;
   const { lastLogIndex = 0, lastLogTerm = 0 } = event.message;
-  const conflicts = ({ at, index, indexTerm }: WireRequest) =>
-    at < event.at && lastLogIndex >= index && lastLogTerm > 0 && lastLogTerm < indexTerm;
-  return facts.server(event.server).snapshots.some(conflicts);
+  const conflicts = ({ index, indexTerm }: WireRequest) =>
+    lastLogIndex >= index && lastLogTerm > 0 && lastLogTerm < indexTerm;
+  return listInstalled(facts.server(event.server), event.at).some(conflicts);
 }
 
 /** Whether a server votes for a log that is older than its snapshot, and had such a log itself. */
 function votesByConflictingTail(facts: Facts, event: WireEvent): boolean {
   if (event.kind !== "sent" || event.message.voteGranted !== true) return false;
-  const { tenures, receipts, snapshots } = facts.server(event.server);
+  const server = facts.server(event.server);
+  const { tenures, receipts } = server;
   const ballot = tenures.get(event.message.term)?.ballots.find(({ at }) => at === event.at);
   if (ballot === undefined) return false;
 
@@ -119,18 +168,15 @@ function votesByConflictingTail(facts: Facts, event: WireEvent): boolean {
       ({ request, runs }) =>
         request.at < at && runs.some((end) => end.index >= index && end.term < indexTerm),
     );
-  return snapshots.some(
-    (snapshot) =>
-      snapshot.at < event.at && ballot.request.indexTerm < snapshot.indexTerm && hadTail(snapshot),
+  return listInstalled(server, event.at).some(
+    (snapshot) => ballot.request.indexTerm < snapshot.indexTerm && hadTail(snapshot),
   );
 }
 
-/** Whether a leader sends, and has got a snapshot that ends before a change which it had already got. */
+/** Whether a leader is elected by the voters of a snapshot that ends before a change which it had already got. */
 function leadsAfterLateSnapshot(facts: Facts, event: WireEvent): boolean {
   if (event.kind !== "sent" || !OF_LEADER.includes(event.message.type)) return false;
-  const { receipts, snapshots, restarts } = facts.server(event.server);
-  // A restart reads the members from the log again.
-  const startedAt = restarts.findLast((at) => at < event.at) ?? -1;
+  const server = facts.server(event.server);
   const hasChangeAfter = (request: WireRequest, after: number) => {
     for (let index = Math.max(after, request.index) + 1; index <= endOf(request); index++) {
       const point = facts.logs.pointAt(request.term, index);
@@ -139,11 +185,14 @@ function leadsAfterLateSnapshot(facts: Facts, event: WireEvent): boolean {
     return false;
   };
   const isLate = ({ at, index }: WireRequest) =>
-    startedAt < at &&
-    at < event.at &&
-    receipts.some(({ request }) => request.at < at && hasChangeAfter(request, index));
-  const hasMembers = ({ at }: WireRequest) => facts.snapshotVoters.some((it) => it.at === at);
-  return snapshots.some((snapshot) => isLate(snapshot) && hasMembers(snapshot));
+    server.receipts.some(({ request }) => request.at < at && hasChangeAfter(request, index));
+  const votes = [server.name, ...(server.tenures.get(event.message.term)?.voters.keys() ?? [])];
+  const elects = ({ at }: WireRequest) => {
+    const members = facts.snapshotVoters.find((it) => it.at === at)?.message.configuration;
+    return members !== undefined && isQuorum(votes, members);
+  };
+  // A restart reads the members from the log again.
+  return listSnapshotsSinceStart(server, event.at).some((it) => isLate(it) && elects(it));
 }
 
 /** Whether a leader's first entry ends the joint phase of an earlier term, which it does not call committed. */

@@ -127,9 +127,8 @@ export class Leadership {
     const own = given === undefined ? "" : `, and it voted for ${given.to} itself`;
     const text = `${name} leads term ${this.#term} with ${votes}${own}${votersOf(members.atElection(this.#term))}`;
     const evidence = [...received.map(([, at]) => at), ...(given ? [given.at] : [])];
-    const known = members.atElection(this.#term)?.members;
-    const hasNonVoter = known && !isJoint(known) && names.some((it) => !known.voters.includes(it));
-    const fits = hasNonVoter ? "lateSnapshotResetsMembers" : undefined;
+    const hasRemoved = names.some((it) => members.wasRemoved(it, this.#term));
+    const fits = hasRemoved ? "lateSnapshotResetsMembers" : undefined;
     this.#accuse({ rule: "IsMajority", at: led, evidence, text, fits, lacksMajority: true });
   }
 
@@ -392,7 +391,9 @@ export class Leadership {
     if (!this.#isCommitted(previous.index)) {
       const why = `, but the change in entry ${previous.index} is not committed`;
       const endsJoint = isJoint(now) && !isJoint(next) && hasSet(next, listSets(now).at(-1) ?? []);
-      const fits = endsJoint ? "jointPhaseEndsEarly" : undefined;
+      // A leader that does not wait for its own joint entry has another bug.
+      const isInherited = !this.#ended.members.changesOf(term).includes(previous);
+      const fits = endsJoint && isInherited ? "jointPhaseEndsEarly" : undefined;
       accuse("LatestChangeIsCommitted", [...before, ...this.#evidence], why, fits);
     }
     const disjoint = findDisjointQuorums(now, next);

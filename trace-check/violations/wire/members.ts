@@ -39,6 +39,8 @@ export class Members {
   readonly mayChange: boolean;
   /** The servers that may have led without a message. */
   readonly mayLeadAlone = new Set<string>();
+  /** Those of them that the header or an entry makes a set of voters by themselves. */
+  readonly soleVoters: ReadonlySet<string>;
   /** Whether a leader may also have removed a voter, in an entry that it has not sent. */
   readonly showsChange: boolean;
   /** The servers of the header that take part, and are not among the first voters. */
@@ -70,6 +72,7 @@ export class Members {
     this.#joiners = others.filter((name) => facts.participants.has(name));
     this.mayChange = this.showsChange || this.#joiners.length > 0;
 
+    this.soleVoters = new Set(all.flatMap(listSets).flatMap((it) => (it.length === 1 ? it : [])));
     const maxVoters = maxVotersToActAlone(header.commitQuorum, this.showsChange);
     for (const voters of all.flatMap(listSets))
       if (voters.length <= maxVoters) for (const name of voters) this.mayLeadAlone.add(name);
@@ -143,6 +146,16 @@ export class Members {
   atElection(term: number): Phase | undefined {
     if (!this.mayChange) return this.#first;
     return this.#phases.get(term)?.before ?? this.at(this.#findElectedEnd(term));
+  }
+
+  /** Whether a server may have been a voter before the election of a term, and is known not to be one in it. */
+  wasRemoved(server: string, term: number): boolean {
+    const latest = this.atElection(term);
+    const mayVote = ({ members }: Phase) => !members || listSets(members).flat().includes(server);
+    if (!latest?.members || isJoint(latest.members) || mayVote(latest)) return false;
+    for (let phase = latest.previous; phase; phase = phase.previous)
+      if (mayVote(phase)) return true;
+    return this.#facts.header.lateStart === true;
   }
 
   /** `ElectedWith` of spec/checker/Wire.tla. */

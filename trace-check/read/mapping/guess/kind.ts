@@ -15,6 +15,7 @@ const PRE_VOTE = /\bprev (request )?(vote|elect)|\b(poll|straw|trial|dry)|vote p
 const OTHER_TRAFFIC = /\b(client|forward\w*|propos\w*|read|command|timeout|fetch|pull)\b/;
 /** The words of `preVote` also begin with "prev". */
 const BEFORE_ENTRIES = /\bprev\b(?! vote| election)/;
+const FAILED_CALL = /\b(err|error|exception|timed out|unreachable|unavailable)\b/;
 const ANSWERS = [POSITIVE, NEGATIVE, /^(vote|reply)$/];
 
 /** All that the guess depends on. It has no value, so many messages share it. */
@@ -70,11 +71,18 @@ export function guessKind(
 
 const guessByShape = remember((shape: Shape): MessageKind | undefined => {
   const signs = readSigns(shape);
+  // Any request may end with an error. So its type must not depend on the requests that one run has.
+  if (isFailedCall(signs)) return undefined;
   if (shape.request === "PreVote" && !signs.hasPlace && !signs.hasKnownName) return "PreVote";
 
   const topic = findTopic(shape.label);
   return topic === undefined ? guessWithoutTopic(signs) : guessInTopic(topic, signs);
 }, JSON.stringify);
+
+/** Whether it reports that a call has failed. A rejection of Raft has a term. */
+function isFailedCall({ words, readAs, has }: Signs): boolean {
+  return readAs === "Other" && FAILED_CALL.test(words) && !has(/term/);
+}
 
 function readSigns(shape: Shape): Signs {
   const tags = shape.label.split("/").map((it) => parsePath(escapeName(it, /\./g))[0]);

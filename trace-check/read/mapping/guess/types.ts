@@ -212,7 +212,9 @@ function weighKind(
 ): Evidence {
   // A program has many other messages with such words in their names.
   const isSecondOfKind = certain.has(kind) || /heart.*(response|reply)/i.test(`${label} ${kind}`);
-  if (isSecondOfKind && all.every(({ plan }) => plan.kind === "Other")) return "none";
+  // The same type may answer a pre-vote too. That says nothing about its other uses.
+  const claimsNothing = ({ plan }: Sighting) => plan.kind === "Other" || plan.kind === "PreVote";
+  if (isSecondOfKind && message.plan.kind === "Other" && all.every(claimsNothing)) return "none";
 
   const isByRequest = message.plan.kind !== "Other" && findTopic(label) === undefined;
   return isByRequest || kind === "PreVote" ? "values" : "name";
