@@ -17,8 +17,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -65,8 +67,8 @@ public final class FaultyNetwork implements AutoCloseable {
   private final RaftTrace.Wire wire;
   private final long waitNanos;
   private final boolean isOrdered;
-  /** Gets the errors of the servers in a chaos test. Null in any other test. */
-  private final Consumer<Throwable> report;
+  /** Gets each error of a chaos test, with its server. Null in any other test. */
+  private final BiConsumer<Throwable, String> report;
   private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(FaultyNetwork::daemon);
   /** A handler may block, so each delivery has its own thread. */
   private final ExecutorService deliveries = Executors.newCachedThreadPool(FaultyNetwork::daemon);
@@ -80,12 +82,15 @@ public final class FaultyNetwork implements AutoCloseable {
   private final Map<String, Endpoint> endpoints = new HashMap<>();
   /** The late copies of messages, by the time of the plan's clock at which they are due. */
   private final TreeMap<Long, List<Runnable>> late = new TreeMap<>();
-  /** By sender and receiver: the last delivery on an ordered link. */
-  private final Map<List<String>, CompletableFuture<Void>> lastDeliveries = new HashMap<>();
+  /** The last delivery on each ordered link. */
+  private final Map<Link, CompletableFuture<Void>> lastDeliveries = new HashMap<>();
   private boolean isHealed;
   private boolean isClosed;
   /** The first error of the logger or the plan. It may happen in a thread that the user does not see. */
   private IOException failure;
+
+  /** Replies use the caller's connection. So they do not wait behind a handler, which may need one of them. */
+  private record Link(String from, String to, boolean isForReplies) {}
 
   /**
    * Starts the plan, which chooses the faults. It finds lockstep.mjs as {@link RaftTrace#check} does.
@@ -100,7 +105,7 @@ public final class FaultyNetwork implements AutoCloseable {
   }
 
   /** The network of a chaos test, which calls {@link #followPlan} after each step. */
-  FaultyNetwork(RaftTrace.Wire wire, Faults faults, long electionTimeoutMs, boolean isOrdered, Consumer<Throwable> report) {
+  FaultyNetwork(RaftTrace.Wire wire, Faults faults, long electionTimeoutMs, boolean isOrdered, BiConsumer<Throwable, String> report) {
     waitNanos = toWaitNanos(electionTimeoutMs);
     this.wire = wire;
     this.faults = faults;
@@ -211,7 +216,7 @@ public final class FaultyNetwork implements AutoCloseable {
     private volatile boolean isStopped, isCutOff;
     /** Held from the line of a message until its link has it, so that an ordered link has the order of the trace. */
     private final Lock sending = new ReentrantLock(true);
-    /** The calls that it waits for. */
+    /** The calls that it waits for, and the future replies of its handlers. */
     private final Set<CompletableFuture<?>> calls = ConcurrentHashMap.newKeySet();
     /** How many of its handlers run. The network's lock guards it. */
     private int handlers;
@@ -243,6 +248,11 @@ public final class FaultyNetwork implements AutoCloseable {
       log(() -> life.digest(index, digest));
     }
 
+    /** Logs one atomic write, as {@link RaftTrace.Wire#stored} does. In a chaos test, it also logs while the server stops. */
+    public void stored(RaftTrace.Change... changes) {
+      logUnless(isStopped && report == null, () -> life.stored(changes));
+    }
+
     /**
      * Makes a blocking call.
      *
@@ -259,7 +269,7 @@ public final class FaultyNetwork implements AutoCloseable {
       CompletableFuture<Map.Entry<R, Object>> first = new CompletableFuture<>();
       calls.add(first);
       try {
-        exchange(to, request, deliver, describe, (reply, logged) -> first.complete(Map.entry(reply, logged)), first::completeExceptionally);
+        exchange(to, request, asFuture(deliver), describe, (reply, logged) -> first.complete(Map.entry(reply, logged)), first::completeExceptionally);
         Map.Entry<R, Object> reply = first.get(LONGEST_CALL * waitNanos, TimeUnit.NANOSECONDS);
         // Logged only here, because a reply that comes after the call has failed never reaches the Raft.
         if (log(() -> life.received(reply.getValue()))) return reply.getKey();
@@ -281,46 +291,90 @@ public final class FaultyNetwork implements AutoCloseable {
       BiConsumer<R, Object> receive = (reply, logged) -> {
         if (log(() -> life.received(logged))) onReply.accept(reply);
       };
-      exchange(to, request, deliver, describe, receive, error -> {});
+      exchange(to, request, asFuture(deliver), describe, receive, error -> {});
+    }
+
+    /**
+     * Makes a call to a server that replies by callback. An ordered link is free as soon as {@code deliver} has returned.
+     *
+     * @param deliver gives the request to the other server, and returns its future reply
+     * @return the first reply. It fails with an IOException if none arrives in time, or if either server stops.
+     */
+    public <R> CompletableFuture<R> callAsync(Object to, Object request, Callable<? extends CompletionStage<R>> deliver, Function<R, ?> describe) {
+      CompletableFuture<Map.Entry<R, Object>> first = new CompletableFuture<>();
+      CompletableFuture<R> result = new CompletableFuture<>();
+      calls.add(first);
+      first.orTimeout(LONGEST_CALL * waitNanos, TimeUnit.NANOSECONDS).thenAccept(reply -> {
+        if (!log(() -> life.received(reply.getValue()))) throw new CompletionException(new IOException(server + " has stopped."));
+        result.complete(reply.getKey());
+      }).whenComplete((_, error) -> {
+        calls.remove(first);
+        if (error == null) return;
+        IOException failed = unwrap(error) instanceof IOException own ? own : new IOException("No reply from " + to + ".", unwrap(error));
+        // This thread may hold the network's lock, and the caller's callbacks take the Raft's.
+        Thread.startVirtualThread(() -> result.completeExceptionally(failed));
+      });
+      exchange(to, request, deliver, describe, (reply, logged) -> first.complete(Map.entry(reply, logged)), first::completeExceptionally);
+      return result;
     }
 
     /** Sends a message one way, for a Raft whose replies are messages of their own. It adds no id. */
     public void send(Object to, Object message, Runnable deliver) {
-      post(String.valueOf(to), message, Map.of(), false, () -> {}, (receiver, logged) -> {
+      post(new Link(server, String.valueOf(to), false), message, Map.of(), false, () -> {}, (receiver, logged) -> {
         if (receiver.log(() -> receiver.life.received(logged))) deliver.run();
       });
     }
 
-    private <R> void exchange(
-        Object to, Object request, Callable<R> deliver, Function<R, ?> describe, BiConsumer<R, Object> onReply, Consumer<Exception> onError) {
+    private <R> void exchange(Object to, Object request, Callable<? extends CompletionStage<R>> deliver, Function<R, ?> describe,
+        BiConsumer<R, Object> onReply, Consumer<Throwable> onError) {
       long id = lastId.incrementAndGet();
       Runnable giveUp = () -> onError.accept(new IOException("No reply from " + to + "."));
-      boolean isLate = post(String.valueOf(to), request, Map.of("id", id), false, giveUp, (receiver, logged) -> {
+      boolean isLate = post(new Link(server, String.valueOf(to), false), request, Map.of("id", id), false, giveUp, (receiver, logged) -> {
+        Consumer<Throwable> reject = error -> {
+          if (report != null && isBug(error)) receiver.fail(error);
+          onError.accept(error);
+        };
         try {
           if (!receiver.log(() -> receiver.life.received(logged))) throw new IOException(to + " has stopped.");
           // As when a connection breaks: the caller goes on while a slow handler still runs.
           boolean isReplyLost = takeLoss(receiver.server, server);
           if (isReplyLost) afterWait(giveUp);
-          R reply = deliver.call();
-          if (reply == null) throw new IOException("No reply from " + to + ".");
           boolean isPreVote = Boolean.TRUE.equals(logged.get("preVote"));
           Map<String, Object> marks = isPreVote ? Map.of("id", id, "preVote", true) : Map.of("id", id);
-          receiver.post(server, describe.apply(reply), marks, isReplyLost, giveUp, (caller, loggedReply) -> onReply.accept(reply, loggedReply));
+          Link back = new Link(receiver.server, server, true);
+          receiver.follow(deliver.call()).thenAccept(reply -> {
+            if (reply == null) giveUp.run();
+            else receiver.post(back, describe.apply(reply), marks, isReplyLost, giveUp, (_, loggedReply) -> onReply.accept(reply, loggedReply));
+          }).whenComplete((_, error) -> {
+            if (error != null) reject.accept(unwrap(error));
+          });
         } catch (Exception error) {
-          if (report != null && isBug(error)) receiver.fail(error);
-          onError.accept(error);
+          reject.accept(error);
         }
       });
       // A caller that waited for its late request would never overtake it.
       if (isLate) afterWait(giveUp);
     }
 
+    /** The reply of one of this server's handlers. It is null if that is cancelled, and fails if the server stops first. */
+    private <R> CompletableFuture<R> follow(CompletionStage<R> handler) {
+      CompletableFuture<R> reply = new CompletableFuture<>();
+      calls.add(reply);
+      handler.whenComplete((value, error) -> {
+        calls.remove(reply);
+        if (error == null || unwrap(error) instanceof CancellationException) reply.complete(value);
+        else reply.completeExceptionally(error);
+      });
+      return reply;
+    }
+
     /**
      * Logs a message as sent, and carries it. {@code arrive} gets the receiver, and the fields to log there.
      * Returns whether it is late.
      */
-    private boolean post(String to, Object message, Map<String, Object> marks, boolean isLost, Runnable giveUp,
+    private boolean post(Link link, Object message, Map<String, Object> marks, boolean isLost, Runnable giveUp,
         BiConsumer<Endpoint, Map<String, Object>> arrive) {
+      String to = link.to();
       Map<String, Object> fields = new TreeMap<>();
       boolean hasTurn = awaitTurn();
       try {
@@ -331,7 +385,7 @@ public final class FaultyNetwork implements AutoCloseable {
           return life.sent(fields);
         });
         if (isSent && report == null) faults.tell("log", "{\"server\":" + RaftTrace.toJson(server) + ",\"sent\":" + RaftTrace.toJson(fields) + "}");
-        if (isSent && !isLost) return carry(server, to, giveUp, receiver -> arrive.accept(receiver, fields));
+        if (isSent && !isLost) return carry(link, giveUp, receiver -> arrive.accept(receiver, fields));
         afterWait(giveUp);
         return false;
       } finally {
@@ -373,11 +427,14 @@ public final class FaultyNetwork implements AutoCloseable {
 
     /** A server that is stopping may reject a call in any way. */
     private void fail(Throwable error) {
-      if (!isCutOff && faults.isReachable(server)) report.accept(error);
+      if (!isCutOff && faults.isReachable(server)) report.accept(error, server);
     }
 
     private void endCalls() {
-      calls.forEach(call -> call.completeExceptionally(new IOException(server + " has stopped.")));
+      for (CompletableFuture<?> call : calls) {
+        calls.remove(call);
+        call.completeExceptionally(new IOException(server + " has stopped."));
+      }
     }
 
     private boolean log(BooleanSupplier write) {
@@ -396,12 +453,25 @@ public final class FaultyNetwork implements AutoCloseable {
     }
   }
 
-  /** A checked exception rejects a call. But a library may wrap its own failed assertion in one. */
+  private static <R> Callable<CompletionStage<R>> asFuture(Callable<R> deliver) {
+    return () -> CompletableFuture.completedFuture(deliver.call());
+  }
+
+  /** The error without the wrappers of futures. */
+  static Throwable unwrap(Throwable error) {
+    boolean isWrapper = error instanceof CompletionException || error instanceof ExecutionException;
+    return isWrapper && error.getCause() != null && error.getSuppressed().length == 0 ? unwrap(error.getCause()) : error;
+  }
+
+  /** A checked exception rejects a call. But a library may wrap its own failed assertion in one, or suppress it. */
   private static boolean isBug(Throwable error) {
-    Throwable cause = error;
-    for (int depth = 0; depth < 100 && cause != null; depth++, cause = cause.getCause()) {
-      boolean isOnlyWrapper = depth > 0 && (cause instanceof CompletionException || cause instanceof UncheckedIOException);
-      if (cause instanceof RuntimeException && !isOnlyWrapper || cause instanceof Error || cause instanceof Faults.Crash) return true;
+    List<Throwable> all = new ArrayList<>(List.of(error));
+    for (int at = 0; at < Math.min(all.size(), 100); at++) {
+      Throwable each = all.get(at);
+      boolean isOnlyWrapper = at > 0 && (each instanceof CompletionException || each instanceof UncheckedIOException);
+      if (each instanceof RuntimeException && !isOnlyWrapper || each instanceof Error || each instanceof Faults.Crash) return true;
+      if (each.getCause() != null) all.add(each.getCause());
+      all.addAll(List.of(each.getSuppressed()));
     }
     return false;
   }
@@ -411,7 +481,8 @@ public final class FaultyNetwork implements AutoCloseable {
   }
 
   /** Gives a message its fate, and returns whether it is late. {@code giveUp} runs if a caller should stop waiting for it. */
-  private synchronized boolean carry(String from, String to, Runnable giveUp, Consumer<Endpoint> arrive) {
+  private synchronized boolean carry(Link link, Runnable giveUp, Consumer<Endpoint> arrive) {
+    String from = link.from(), to = link.to();
     int[] delays = !faults.names.contains(to) && report == null ? new int[0] : isHealed ? new int[] {0} : faults.takeDelays(from, to);
     // A broken connection loses what it has carried for the old incarnation.
     Endpoint connected = endpoints.get(to);
@@ -420,7 +491,7 @@ public final class FaultyNetwork implements AutoCloseable {
       if (receiver == null || !receiver.handle(arrive)) afterWait(giveUp);
     };
     if (delays.length == 0) afterWait(giveUp);
-    else if (isOrdered) deliverInOrder(List.of(from, to), delivery);
+    else if (isOrdered) deliverInOrder(link, delivery);
     else {
       for (int delay : delays) {
         if (delay == 0) execute(delivery);
@@ -430,7 +501,7 @@ public final class FaultyNetwork implements AutoCloseable {
     return !isOrdered && delays.length > 0 && delays[0] > 0;
   }
 
-  private void deliverInOrder(List<String> link, Runnable delivery) {
+  private void deliverInOrder(Link link, Runnable delivery) {
     CompletableFuture<Void> previous = lastDeliveries.getOrDefault(link, CompletableFuture.completedFuture(null));
     lastDeliveries.put(link, previous.thenRunAsync(delivery, this::execute));
   }
@@ -485,12 +556,12 @@ public final class FaultyNetwork implements AutoCloseable {
       return plan;
     }
 
-    /** The line waits in a buffer for the next question, unless this process may be killed. */
+    /** The line waits in a buffer for the next question, unless this process may be killed, or an error may block it. */
     void tell(String line) {
       try {
         // One call, because the writer has its own lock. So a line does not wait for the reply to another run.
         lines.write(line + "\n");
-        if (process == null) lines.flush();
+        if (process == null || line.startsWith("error\t")) lines.flush();
       } catch (IOException hasExited) {
         // The next question finds that out.
       }
@@ -540,6 +611,7 @@ public final class FaultyNetwork implements AutoCloseable {
     /** The server whose step "start" the test is in, or -1. */
     private int starting = -1;
     private volatile boolean hasEnded;
+    private long toldTime;
 
     Faults(Plan plan, int seed, List<String> names) {
       this.plan = plan;
@@ -571,18 +643,20 @@ public final class FaultyNetwork implements AutoCloseable {
 
     /** Returns false if the run has ended. */
     synchronized boolean tell(String kind, String text) {
+      tellTime();
       if (!hasEnded) plan.tell(kind + "\t" + seed + "\t" + text);
       return !hasEnded;
     }
 
-    /** After this, the run writes no line, because its seed may be played again. */
-    synchronized void end() {
-      hasEnded = true;
+    private void tellTime() {
+      long now = System.currentTimeMillis();
+      if (now != toldTime && !hasEnded) plan.tell("at\t" + seed + "\t" + now);
+      toldTime = now;
     }
 
-    /** The seed for the line of an error, which may come after the run has ended. */
-    synchronized int findSeed() {
-      return hasEnded ? 0 : seed;
+    /** After this, the run writes no line, because the plan no longer knows it. */
+    synchronized void end() {
+      hasEnded = true;
     }
 
     /** The four fields of the next step. Null if the run has ended. */
@@ -606,6 +680,7 @@ public final class FaultyNetwork implements AutoCloseable {
         mustAsk |= read(server, ASKS) == 2 || read(server, ASKS) == 1 && !mayBeReply;
       }
       if (!mustAsk) return tell("log", line);
+      tellTime();
       String[] reply = ask("send", line);
       return reply != null && reply[0].equals("1");
     }

@@ -1,4 +1,7 @@
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.Socket;
@@ -12,6 +15,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -40,8 +44,8 @@ public final class RaftChaos {
   }
 
   /**
-   * What the test does next. "propose", "read" and "inspect" have a command. "add", "remove" and "transfer"
-   * have a member. A field that a step lacks is empty.
+   * What the test does next. "propose", "read", "inspect", "add" and "remove" have a command. "add", "remove"
+   * and "transfer" have a member. A field that a step lacks is empty.
    */
   public static final class Step {
     public final String kind, server, command, member;
@@ -95,12 +99,12 @@ public final class RaftChaos {
     return set("virtual", "own");
   }
 
-  /** The further steps that the test can take: "compact", "read", "inspect", "members", "transfer" and "unplug". */
+  /** The further steps that the test can take: "compact", "read", "inspect", "members", "transfer", "unplug", "alone" and "retry". */
   public RaftChaos offers(String... some) {
     return set("offers", List.of(some));
   }
 
-  /** The names of five servers, in place of n1 to n5. A run uses the first three, four or five. */
+  /** The names of five servers, in place of n1 to n5. A run uses the first ones. */
   public RaftChaos names(String... five) {
     names = List.of(five);
     return set("names", names);
@@ -156,13 +160,18 @@ public final class RaftChaos {
     List<CompletableFuture<Void>> ends = new ArrayList<>();
     for (int place = 0; place < batch.length; place += 2) {
       List<String> servers = names.subList(0, Integer.parseInt(batch[place + 1]));
-      Run run = new Run(new FaultyNetwork.Faults(plan, Integer.parseInt(batch[place]), servers), timeout, isOrdered);
+      String[] begun = plan.ask("begin\t" + batch[place]);
+      if (begun == null) return;
+      // A runner may hold back System.err until the test ends.
+      if (!begun[2].isEmpty()) new PrintStream(new FileOutputStream(FileDescriptor.err), true).println(begun[2]);
+      var faults = new FaultyNetwork.Faults(plan, Integer.parseInt(batch[place]), servers);
+      Run run = new Run(faults, servers.subList(0, Integer.parseInt(begun[0])), timeout, isOrdered);
       runs.add(run);
       ends.add(CompletableFuture.runAsync(() -> run.play(play), task -> threads.add(FaultyNetwork.daemon(task))));
     }
     // Runs may share a pool of threads, so a thread does not tell its run.
     Thread.setDefaultUncaughtExceptionHandler((thread, error) -> {
-      if (runs.stream().noneMatch(run -> run.network.isOfStoppedServer(thread))) report(plan, 0, error);
+      if (runs.stream().noneMatch(run -> run.network.isOfStoppedServer(thread))) stopOrTell(error, json -> plan.tell("error\t0\t" + json));
     });
     threads.forEach(Thread::start);
     try {
@@ -172,16 +181,29 @@ public final class RaftChaos {
     }
   }
 
-  private static void report(FaultyNetwork.Plan plan, int seed, Throwable error) {
-    Throwable cause = error;
-    for (int depth = 0; depth < 100 && cause != null; depth++, cause = cause.getCause()) {
-      if (!(cause instanceof WriteFailed)) continue;
-      ((WriteFailed) cause).faults.ask("crash", ((WriteFailed) cause).server);
-      return;
+  /** Stops the server of each failed write in an error, and gives {@code tell} the JSON of each other error in it. */
+  private static void stopOrTell(Throwable error, Consumer<String> tell) {
+    for (Throwable each : split(error, List.of())) {
+      if (each instanceof WriteFailed failed) failed.faults.ask("crash", failed.server);
+      else {
+        StringWriter text = new StringWriter();
+        // The plan names the cause by the first line, which must not depend on a future around it.
+        FaultyNetwork.unwrap(each).printStackTrace(new PrintWriter(text));
+        tell.accept(RaftTrace.toJson(text.toString()));
+      }
     }
-    StringWriter text = new StringWriter();
-    error.printStackTrace(new PrintWriter(text));
-    plan.tell("error\t" + seed + "\t" + RaftTrace.toJson(text.toString()));
+  }
+
+  /** The errors in this one, also the suppressed ones. A WriteFailed stands for each error that it has caused. */
+  private static List<Throwable> split(Throwable error, List<Throwable> outer) {
+    if (error == null || outer.contains(error)) return List.of();
+    List<Throwable> path = Stream.concat(outer.stream(), Stream.of(error)).toList();
+    Throwable cause = error;
+    for (int depth = 0; depth < 100 && cause != null && !(cause instanceof WriteFailed); depth++) cause = cause.getCause();
+    boolean isOnlyWrapper = cause instanceof WriteFailed && cause != error;
+    List<Throwable> parts = new ArrayList<>(isOnlyWrapper ? split(error.getCause(), path) : List.of(error));
+    for (Throwable suppressed : error.getSuppressed()) parts.addAll(split(suppressed, path));
+    return parts;
   }
 
   /**
@@ -203,14 +225,14 @@ public final class RaftChaos {
     var faults = new FaultyNetwork.Faults(plan, Integer.parseInt(reply[0]), List.of(Arrays.copyOfRange(reply, 3, reply.length)));
     faults.ask("state");
     Server server = new Server(faults, faults.names.get(Integer.parseInt(reply[1])), electionTimeoutMs, reply[2].equals("1"));
-    Thread.setDefaultUncaughtExceptionHandler((thread, error) -> server.report(error));
+    Thread.setDefaultUncaughtExceptionHandler((thread, error) -> server.report(error, server.name));
     return server;
   }
 
   /** The calls that a run and the process of a server both have. Any thread may make them. */
   public abstract static class Reporter {
     public final int seed;
-    /** The first voters. */
+    /** The servers of this run. */
     public final List<String> servers;
     final FaultyNetwork.Faults faults;
     private final long waitNanos;
@@ -236,9 +258,19 @@ public final class RaftChaos {
       faults.tell("answered", RaftTrace.toJson(Map.of("id", command, "state", state)));
     }
 
-    /** Reports that this proposed command will never run. Do not report an error that leaves this open. */
+    /** Reports that the command of a step "propose", "add" or "remove" will never run. */
     public void refused(String command) {
       faults.tell("answered", RaftTrace.toJson(Map.of("id", command, "refused", true)));
+    }
+
+    /** Reports that a proposal or a read has ended with an error, such as a timeout. It may still run. */
+    public void unknown(String command) {
+      faults.tell("answered", RaftTrace.toJson(Map.of("id", command, "unknown", true)));
+    }
+
+    /** Writes a text about a server into the trace, such as a line of its own log. The check ignores it. */
+    public void note(Object server, String text) {
+      faults.tell("log", "{\"server\":" + RaftTrace.toJson(servers.get(faults.indexOf(server))) + ",\"note\":" + RaftTrace.toJson(text) + "}");
     }
 
     /**
@@ -256,9 +288,20 @@ public final class RaftChaos {
       }
     }
 
-    /** Fails the test with an error that you have caught. A WriteFailed only stops its server. */
+    /** Fails the test with an error that you have caught. A WriteFailed only stops its server, also as a cause. */
     public void report(Throwable error) {
-      RaftChaos.report(faults.plan, faults.findSeed(), error);
+      tellError(error, "");
+    }
+
+    /** The same for an error whose server you know. */
+    public void report(Throwable error, Object server) {
+      tellError(error, String.valueOf(faults.indexOf(server)));
+    }
+
+    private void tellError(Throwable error, String place) {
+      stopOrTell(error, json -> {
+        if (!faults.tell("error", json + "\t" + place)) faults.plan.tell("error\t0\t" + json);
+      });
     }
   }
 
@@ -266,9 +309,12 @@ public final class RaftChaos {
   public static final class Run extends Reporter {
     /** It logs and disturbs the messages. Call its {@code start} at each start of a server. */
     public final FaultyNetwork network;
+    /** Those of the servers that are in the first configuration. */
+    public final List<String> voters;
 
-    private Run(FaultyNetwork.Faults faults, long electionTimeoutMs, boolean isOrdered) {
+    private Run(FaultyNetwork.Faults faults, List<String> voters, long electionTimeoutMs, boolean isOrdered) {
       super(faults, electionTimeoutMs);
+      this.voters = voters;
       network = new FaultyNetwork(new RaftTrace.Wire(faults::log), faults, electionTimeoutMs, isOrdered, this::report);
     }
 

@@ -14,6 +14,7 @@
 #ifndef LOCKSTEP_RAFT_CHAOS_HPP
 #define LOCKSTEP_RAFT_CHAOS_HPP
 
+#include <cxxabi.h>
 #include <fcntl.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
@@ -24,6 +25,7 @@
 
 #include <algorithm>
 #include <any>
+#include <atomic>
 #include <cerrno>
 #include <chrono>
 #include <concepts>
@@ -33,6 +35,7 @@
 #include <filesystem>
 #include <functional>
 #include <future>
+#include <list>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -123,7 +126,8 @@ struct Options {
   std::optional<int> runs;
   /// Plays so many runs at once, each in its own thread.
   std::optional<int> together;
-  /// The further steps that the test can take: "compact", "read", "inspect", "members", "transfer" and "unplug".
+  /// The further steps that the test can take: "compact", "read", "inspect", "members", "transfer", "unplug",
+  /// "alone" and "retry".
   Texts offers;
   /// More fields for the header of each trace, such as `{{"firstIndex", 0}}`.
   Json::Fields header;
@@ -201,8 +205,30 @@ struct Pipe {
   /// It guards the runs too.
   std::mutex lock;
   std::string output;
-  /// Counts the questions `runs`. A run of an earlier round writes nothing, because its seed may be played again.
+  /// Counts the questions `runs`. A run of an earlier round writes nothing, because the plan no longer knows it.
   long round = 0;
+};
+
+/// The plan names the cause of an error by its type and its message.
+inline std::string describe_error(const std::exception_ptr& error) {
+  try {
+    std::rethrow_exception(error);
+  } catch (const std::exception& thrown) {
+    std::unique_ptr<char, void (*)(void*)> type(abi::__cxa_demangle(typeid(thrown).name(), nullptr, nullptr, nullptr), std::free);
+    return std::string(type ? type.get() : typeid(thrown).name()) + ": " + thrown.what();
+  } catch (...) {
+    return "The Raft has thrown something that is not a std::exception.";
+  }
+}
+
+/// A call of `call_async` whose caller has not heard of its end.
+struct OpenCall {
+  Life caller, receiver;
+  std::function<void()> fail;
+  /// Gives the caller its reply when that is due. Empty until the receiver has replied.
+  std::function<void()> succeed = {};
+  long long due = 0;
+  int waits_left = max_waits;
 };
 
 /// What the copies of a run share. The caller holds the lock of `pipe`.
@@ -228,9 +254,16 @@ struct State {
     return reply;
   }
 
+  /// No line waits in a buffer, because a failed `assert` ends the process at once, and its last lines show why.
   void tell(const std::string& kind, const std::string& field) {
-    if (pipe->round == round) pipe->tell(kind + "\t" + seed + "\t" + field, pipe->is_joined || kind == "error");
-    else if (kind == "error") pipe->tell("error\t0\t" + field, true);
+    tell_time();
+    if (pipe->round == round) pipe->tell(kind + "\t" + seed + "\t" + field, true);
+    else if (kind == "error") pipe->tell("error\t0\t" + field.substr(0, field.find('\t')), true);
+  }
+
+  void tell_time() {
+    long long now = std::chrono::system_clock::now().time_since_epoch() / std::chrono::milliseconds(1);
+    if (pipe->round == round && std::exchange(told_time, now) != now) pipe->tell("at\t" + seed + "\t" + std::to_string(now), false);
   }
 
   bool log(const Life& life, const std::string& event, const Json& json) {
@@ -241,6 +274,7 @@ struct State {
     if (event == "received") own.unanswered++;
     if (event == "sent") own = {own.starts, std::max(0L, own.unanswered - 1), 0};
     std::string line = Json::object({{"server", life.server}, {event, json}}).text();
+    tell_time();
     if (must_ask || pipe->is_joined) return ask("send", line)[0] == "1";
     tell("log", line);
     return true;
@@ -279,6 +313,20 @@ struct State {
       if (links == Links::ordered && std::get<1>(key) == server) queue.clear();
   }
 
+  /// Removes the calls that end now, and gives what their callers are to hear.
+  std::vector<std::function<void()>> end_calls() {
+    std::vector<std::function<void()>> ends;
+    auto runs = [&](const Life& life) { return is_current(life) && read(find(life.server), reachable); };
+    open_calls.remove_if([&](const std::shared_ptr<OpenCall>& call) {
+      bool is_broken = !runs(call->caller) || (!call->succeed && !runs(call->receiver));
+      bool has_reply = !is_broken && call->succeed && clock() >= call->due;
+      if (!has_reply && !is_broken && call->waits_left > 0) return false;
+      ends.push_back(has_reply ? call->succeed : call->fail);
+      return true;
+    });
+    return ends;
+  }
+
   size_t find(const std::string& name) const {
     auto found = std::ranges::find(names, name);
     if (found == names.end()) throw std::invalid_argument(name + " is not among the servers of this run");
@@ -301,6 +349,9 @@ struct State {
   std::map<size_t, size_t> turns;
   /// By the type of the messages, their receiver, and on ordered links their sender. Each has the time when it is due.
   std::map<std::tuple<std::type_index, size_t, size_t>, std::multimap<long long, std::any>> held;
+  /// Those with a reply are in the order of their replies.
+  std::list<std::shared_ptr<OpenCall>> open_calls;
+  long long told_time = 0;
   bool has_used_network = false, has_used_storage = false;
 };
 
@@ -373,6 +424,10 @@ class Trace {
     return log(server, "stored", all);
   }
 
+  /// Logs what one atomic write has made durable, such as `Json::object({{"term", 5}, {"vote", "n1"}})`.
+  /// Call it after the flush, and before the Raft hears that the write is done.
+  bool stored(const Life& server, const Json& change) const { return log(server, "stored", change); }
+
   /// The current incarnation of a server. Log with it if a thread or a call may outlive a restart.
   Life life(const std::string& server) const {
     detail::Guard guard(state_->pipe->lock);
@@ -396,15 +451,19 @@ class Run {
 
   long seed;
   Texts servers;
+  /// Those of `servers` that are in the first configuration. It is empty after `join`.
+  Texts voters;
   /// Log the messages here. The run logs the restarts.
   Trace trace;
 
   /// The next step, or none after the last. Finish each before you ask for the next.
   std::optional<Step> next() const {
+    end_calls();
     detail::Guard guard(state_->pipe->lock);
     Texts reply = state_->ask("next", "", 4);
     if (reply[0].empty() || reply[0] == "end") return std::nullopt;
     for (auto& server : state_->servers) server.unanswered = 0;
+    for (auto& call : state_->open_calls) call->waits_left -= reply[0] == "wait";
     if (reply[0] == "start") state_->note_start(std::stoul(reply[1]));
     auto name = [&](const std::string& place) { return place.empty() ? "" : servers[std::stoul(place)]; };
     return Step{reply[0], name(reply[1]), reply[2], name(reply[3])};
@@ -434,10 +493,40 @@ class Run {
       watch([&] {
         std::any answer = (*request)();
         if (request == own) reply = std::any_cast<Reply>(std::move(answer));
-      });
+      }, receiver);
     if (reply && wait_for_reply(sender, to, wait)) return reply;
     if (!reply) wait();
     return Reply();
+  }
+
+  /// Makes a call to a server that replies by callback, and returns at once. It is not for a run from `join`.
+  /// `deliver` gives the request to the receiver, which later calls its argument with the reply, or with none.
+  /// `done` runs once, inside a later `next`. It gets none if the call has failed. Let both capture by value.
+  template <class Reply>
+  void call_async(const Life& sender, const std::string& receiver,
+                  std::function<void(std::function<void(std::optional<Reply>)>)> deliver,
+                  std::function<void(std::optional<Reply>)> done) const {
+    if (state_->pipe->is_joined) throw std::logic_error("call_async needs the steps, which a run from join lacks.");
+    auto call = std::make_shared<detail::OpenCall>(sender, trace.life(receiver), [done] { done(std::nullopt); });
+    auto reply = [state = state_, call, done](std::optional<Reply> answer) {
+      detail::Guard guard(state->pipe->lock);
+      if (call->succeed || state->open_calls.remove(call) == 0) return;
+      state->open_calls.push_back(call);
+      auto delays = answer ? state->take_fate(state->find(call->receiver.server), state->find(call->caller.server))
+                           : std::vector<long long>();
+      // A loss takes a wait, so that a caller which retries lets time pass.
+      if (delays.empty()) return void(call->waits_left = std::min(call->waits_left, 1));
+      call->due = state->clock() + (state->links == Links::ordered ? 0 : delays[0]);
+      call->succeed = [done, answer] { done(answer); };
+    };
+    auto own = std::make_shared<std::function<void()>>([deliver, reply] { deliver(reply); });
+    std::unique_lock<std::mutex> guard(state_->pipe->lock);
+    auto requests = state_->arrive(state_->find(sender.server), state_->find(receiver), own, state_->links == Links::unordered);
+    // A caller that waited for its late request would never overtake it.
+    if (!std::ranges::contains(requests, own)) call->waits_left = 1;
+    state_->open_calls.push_back(call);
+    guard.unlock();
+    for (const auto& request : requests) watch(*request, receiver);
   }
 
   /// Call it before each write to the storage. It may throw `WriteFailed`, and stop the server there.
@@ -457,34 +546,50 @@ class Run {
     tell("answered", Json::object({{"id", id}, {"state", state}}));
   }
 
-  /// Says that the client of a proposal has been told that it will never run.
+  /// Says that the client of a step "propose", "add" or "remove" has been told that it will never run.
   void refused(const std::string& command) const { tell("answered", Json::object({{"id", command}, {"refused", true}})); }
 
-  /// Fails the test with an error of the Raft.
-  void report(const std::string& error) const { tell("error", error); }
+  /// Says that a proposal or a read has ended with an error, such as a timeout. It may still run.
+  void unknown(const std::string& command) const { tell("answered", Json::object({{"id", command}, {"unknown", true}})); }
 
-  /// The same for an exception. A `WriteFailed`, also a nested one, only stops its server.
-  void report(const std::exception_ptr& error) const {
+  /// Writes a text about a server into the trace, such as a line of its own log. The check ignores it.
+  void note(const std::string& server, const std::string& text) const {
+    tell("log", Json::object({{"server", server}, {"note", text}}));
+  }
+
+  /// Fails the test with an error of the Raft. Name its server, if you know it.
+  void report(const std::string& error, const std::string& server = "") const {
+    detail::Guard guard(state_->pipe->lock);
+    state_->tell("error", Json(error).text() + "\t" + (server.empty() ? "" : std::to_string(state_->find(server))));
+  }
+
+  /// The same for an exception, or for the innermost of nested ones. A `WriteFailed` only stops its server.
+  void report(const std::exception_ptr& error, const std::string& server = "") const {
+    bool is_failed_write = false;
     try {
       std::rethrow_exception(error);
     } catch (const WriteFailed& failed) {
+      is_failed_write = true;
       detail::Guard guard(state_->pipe->lock);
       state_->ask("crash", std::to_string(state_->find(failed.server)));
-    } catch (const std::exception& other) {
-      auto* outer = dynamic_cast<const std::nested_exception*>(&other);
-      outer && outer->nested_ptr() ? report(outer->nested_ptr()) : report(other.what());
     } catch (...) {
-      report("The Raft has thrown something that is not a std::exception.");
     }
+    try {
+      std::rethrow_exception(error);
+    } catch (const std::nested_exception& outer) {
+      if (outer.nested_ptr()) return report(outer.nested_ptr(), server);
+    } catch (...) {
+    }
+    if (!is_failed_write) report(detail::describe_error(error), server);
   }
 
   /// Runs a function, such as the body of a thread, and gives its exception to `report`.
   template <class Function>
-  void watch(Function&& function) const {
+  void watch(Function&& function, const std::string& server = "") const {
     try {
       function();
     } catch (...) {
-      report(std::current_exception());
+      report(std::current_exception(), server);
     }
   }
 
@@ -498,6 +603,13 @@ class Run {
   void tell(const std::string& kind, const Json& json) const {
     detail::Guard guard(state_->pipe->lock);
     state_->tell(kind, json.text());
+  }
+
+  void end_calls() const {
+    std::unique_lock<std::mutex> guard(state_->pipe->lock);
+    auto ends = state_->end_calls();
+    guard.unlock();
+    for (const auto& end : ends) watch(end);
   }
 
   int announce_write(const std::string& name, bool may_fail, bool may_wait) const {
@@ -609,10 +721,38 @@ inline std::vector<Run> begin_round(const std::shared_ptr<Pipe>& pipe, const Opt
   std::vector<Run> runs;
   for (size_t at = 0; at + 1 < reply.size(); at += 2) {
     Texts names(options.names.begin(), options.names.begin() + std::stol(reply[at + 1]));
+    Texts begun = pipe->ask("begin\t" + reply[at]);
+    if (begun.size() < 3) return {};
+    if (!begun[2].empty()) std::fprintf(stderr, "%s\n", begun[2].c_str());
     runs.emplace_back(std::make_shared<State>(pipe, reply[at], names, options.links));
+    runs.back().voters.assign(names.begin(), names.begin() + std::stol(begun[0]));
   }
   return runs;
 }
+
+/// While it lives, the plan hears of an uncaught exception before that ends the process.
+class TerminateWatch {
+ public:
+  explicit TerminateWatch(const std::shared_ptr<Pipe>& pipe) {
+    pipe_ = pipe.get();
+    owner_ = getpid();
+    previous_ = std::set_terminate([] {
+      if (Pipe* open = pipe_; open && std::current_exception() && owner_ == getpid()) {
+        // No stack is unwound, so this thread may hold the pipe's lock.
+        std::string line = "error\t0\t" + Json(describe_error(std::current_exception())).text() + "\n";
+        send(open->socket, line.data(), line.size(), MSG_NOSIGNAL);
+      }
+      previous_ ? previous_() : std::abort();
+    });
+  }
+  TerminateWatch(const TerminateWatch&) = delete;
+  ~TerminateWatch() { std::set_terminate(previous_), pipe_ = nullptr; }
+
+ private:
+  static inline std::atomic<Pipe*> pipe_;
+  static inline pid_t owner_;
+  static inline std::terminate_handler previous_;
+};
 
 }  // namespace detail
 
@@ -626,6 +766,7 @@ inline void test(const Options& options, const std::function<void(Run)>& play) {
 
   auto [pipe, plan] = detail::start_plan();
   pipe->tell(detail::describe(options).text(), false);
+  const detail::TerminateWatch watch(pipe);
   std::promise<void> has_returned;
   auto is_green = std::async(std::launch::async, detail::wait_for_exit, plan, has_returned.get_future());
   auto play_one = [&](const Run& run) { run.watch([&] { play(run); }); };

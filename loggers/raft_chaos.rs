@@ -22,14 +22,16 @@ use super::raft_trace::{list, text, TraceHeader, WireTrace};
 use std::any::{Any, TypeId};
 use std::backtrace::Backtrace;
 use std::collections::{BTreeMap, HashMap};
+use std::error::Error;
 use std::fmt::Display;
 use std::io::{self, BufRead, BufReader, BufWriter, Read, Write};
 use std::net::TcpStream;
 use std::path::PathBuf;
 use std::process::{self, Command, Stdio};
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{mpsc, Arc, Mutex, MutexGuard, Once, Weak};
 use std::thread::{self, JoinHandle, ThreadId};
-use std::time::Duration;
+use std::time::{Duration, UNIX_EPOCH};
 use std::{env, panic};
 
 /// A call gives up after so many waits. A longer one could block a step, and the plan's clock with it.
@@ -61,7 +63,7 @@ pub enum Step<Name> {
     /// The text is the id for `answered_with`.
     Read(Name, String),
     Inspect(Name, String),
-    /// The second server is the member.
+    /// The second server is the member. `ChaosRun::command` gives the id for `refused`.
     Add(Name, Name),
     Remove(Name, Name),
     /// The second server is to lead next.
@@ -92,7 +94,8 @@ impl<Name: Clone + Display, const TOGETHER: bool> ChaosTest<Name, TOGETHER> {
         self.set("virtual", "\"own\"".to_string())
     }
 
-    /// The further steps that the test can take: "compact", "read", "inspect", "members", "transfer" and "unplug".
+    /// The further steps that the test can take: "compact", "read", "inspect", "members", "transfer", "unplug",
+    /// "alone" and "retry".
     pub fn offers(self, offers: &[&str]) -> Self {
         self.set("offers", list_texts(offers))
     }
@@ -118,6 +121,7 @@ impl<Name: Clone + Display, const TOGETHER: bool> ChaosTest<Name, TOGETHER> {
         let more: String = self.options.iter().map(|(option, json)| format!(",\"{option}\":{json}")).collect();
         let (is_ordered, names) = (self.links == Links::Ordered, list_texts(&self.names));
         let mut plan = Plan::start(&format!("{{\"ordered\":{is_ordered},\"names\":{names}{more}}}"));
+        let _unfinished = Unfinished::new();
         watch_panics(&plan.pipe);
         loop {
             let runs = plan.begin_round(&self.names, self.links, changes_voters);
@@ -138,7 +142,7 @@ impl<Name: Clone + Display, const TOGETHER: bool> ChaosTest<Name, TOGETHER> {
 }
 
 impl<Name: Clone + Display> ChaosTest<Name> {
-    /// A run uses the first three, four or five of these servers.
+    /// A run uses the first ones of these servers.
     pub fn new(links: Links, names: [Name; 5]) -> Self {
         ChaosTest { links, names, options: BTreeMap::new() }
     }
@@ -165,6 +169,8 @@ impl<Name: Clone + Display + Send> ChaosTest<Name, true> {
 pub struct ChaosRun<Name> {
     pub seed: u32,
     pub servers: Vec<Name>,
+    /// Those of `servers` that are in the first configuration. It is empty after `join`.
+    pub voters: Vec<Name>,
     /// Whether the test offers "members".
     pub changes_voters: bool,
     /// Log the messages here. If `sent` returns false, drop the message. The run logs the restarts.
@@ -199,7 +205,7 @@ impl<Name: Clone + Display> ChaosRun<Name> {
         open.runs.push((Arc::downgrade(&shared), None));
         let run = shared.clone();
         let trace = Arc::new(WireTrace::to_sink(Box::new(move |server, event, line| run.log(server, event, line))));
-        ChaosRun { seed, servers: servers.to_vec(), changes_voters, trace, shared }
+        ChaosRun { seed, servers: servers.to_vec(), voters: vec![], changes_voters, trace, shared }
     }
 
     fn play_with(self, play: impl FnOnce(Self)) {
@@ -207,16 +213,23 @@ impl<Name: Clone + Display> ChaosRun<Name> {
         for (_, player) in lock(&shared.pipe).runs.iter_mut().filter(|(run, _)| run.as_ptr() == &*shared) {
             *player = Some(thread::current().id());
         }
-        // The hook has told the plan where the panic was, unless the test has replaced that hook.
         if let Err(panic) = panic::catch_unwind(panic::AssertUnwindSafe(|| play(self))) {
-            let message = panic.downcast_ref::<String>().map(String::as_str).or(panic.downcast_ref().copied());
-            shared.report(message.unwrap_or("The test has panicked."));
+            // The hook has told the plan where the panic was, unless the test has replaced that hook.
+            let title = describe_panic(&*panic);
+            if lock(&shared.state).last_panic != title {
+                shared.report(&title, None);
+            }
         }
     }
 
     /// The steps, in order. Finish each before you ask for the next.
     pub fn steps(&self) -> impl Iterator<Item = Step<Name>> + '_ {
         std::iter::from_fn(|| self.take_step())
+    }
+
+    /// The command of the present step, or else an empty text. `Add` and `Remove` have one too, for `refused`.
+    pub fn command(&self) -> String {
+        lock(&self.shared.state).command.clone()
     }
 
     /// Logs an applied command, as `WireTrace::applied` does.
@@ -234,14 +247,32 @@ impl<Name: Clone + Display> ChaosRun<Name> {
         self.shared.tell("answered", &format!("{{\"id\":{},\"state\":{}}}", text(id), list_texts(state)))
     }
 
-    /// Says that the client of a proposal has been told that it will never run.
+    /// Says that the client of a proposal, or of a change of the voters, has been told that it will never run.
     pub fn refused(&self, command: &str) {
         self.shared.tell("answered", &format!("{{\"id\":{},\"refused\":true}}", text(command)))
     }
 
+    /// Says that a proposal or a read has ended with an error, such as a timeout. It may still run.
+    pub fn unknown(&self, command: &str) {
+        self.shared.tell("answered", &format!("{{\"id\":{},\"unknown\":true}}", text(command)))
+    }
+
+    /// Writes a text about a server into the trace, such as a line of its own log. The check ignores it.
+    pub fn note(&self, server: impl Display, note: impl Display) {
+        let server = text(&self.shared.names[self.shared.find(server)]);
+        self.shared.tell("log", &format!("{{\"server\":{server},\"note\":{}}}", text(&note.to_string())))
+    }
+
     /// Fails the test with an error of the Raft. One that quotes an error of `before_write` only stops that server.
     pub fn report(&self, error: impl Display) {
-        self.shared.report(&error.to_string())
+        self.shared.report(&format!("{}: {error:#}", name_type(&error)), None)
+    }
+
+    /// The same for an error whose server you know. It also looks for a failed write among its sources.
+    pub fn report_at(&self, server: impl Display, error: &(impl Error + ?Sized)) {
+        let sources = std::iter::successors(error.source(), |&it| it.source());
+        let sources: String = sources.map(|it| format!("\ncaused by: {it}")).collect();
+        self.shared.report(&format!("{}: {error}{sources}", name_type(error)), Some(self.shared.find(server)))
     }
 
     /// The address for `join`. Ask for it in the step `Start`, and give it to the server's new process.
@@ -330,6 +361,7 @@ impl<Name: Clone + Display> ChaosRun<Name> {
         let reply = self.shared.ask(&mut state, "next", "", 4)?;
         state.servers.iter_mut().for_each(|server| server.unanswered = 0);
         let (kind, command) = (reply[0].as_str(), reply[2].clone());
+        state.command = command.clone();
         let name = |field: usize| self.servers[parse::<usize>(&reply[field])].clone();
         if kind == "end" {
             state.numbers.clear();
@@ -411,6 +443,9 @@ impl Run {
     fn ask(&self, state: &mut State, question: &str, fields: &str, count: usize) -> Option<Vec<String>> {
         let mut pipe = lock(&self.pipe);
         let line = format!("{question}\t{}\t{fields}", self.seed);
+        if question == "send" {
+            self.tell_time(&mut pipe);
+        }
         let reply = if pipe.round == self.round { pipe.ask(line.trim_end()) } else { None };
         let Some(mut reply) = reply.filter(|reply| reply.len() > count) else {
             state.numbers.clear();
@@ -423,9 +458,17 @@ impl Run {
     fn tell(&self, kind: &str, field: &str) {
         let mut pipe = lock(&self.pipe);
         if pipe.round == self.round {
+            self.tell_time(&mut pipe);
             pipe.tell(&format!("{kind}\t{}\t{field}", self.seed), self.is_joined || kind == "error");
         } else if kind == "error" {
-            pipe.tell(&format!("error\t0\t{field}"), true);
+            pipe.tell(&format!("error\t0\t{}", field.split('\t').next().unwrap_or_default()), true);
+        }
+    }
+
+    fn tell_time(&self, pipe: &mut Pipe) {
+        let now = UNIX_EPOCH.elapsed().unwrap_or_default().as_millis();
+        if pipe.round == self.round && pipe.told_times.insert(self.seed, now) != Some(now) {
+            pipe.tell(&format!("at\t{}\t{now}", self.seed), false);
         }
     }
 
@@ -479,9 +522,10 @@ impl Run {
         format!("{WRITE_FAILED} <{}> with seed {}.", self.names[server], self.seed)
     }
 
-    fn report(&self, error: &str) {
+    fn report(&self, error: &str, server: Option<usize>) {
         if !error.contains(WRITE_FAILED) {
-            return self.tell("error", &text(error));
+            let place = server.map(|it| it.to_string()).unwrap_or_default();
+            return self.tell("error", &format!("{}\t{place}", text(error)));
         }
         for server in (0..self.names.len()).filter(|server| error.contains(&self.describe_failed_write(*server))) {
             self.ask(&mut lock(&self.state), "crash", &server.to_string(), 1);
@@ -518,6 +562,10 @@ struct State {
     has_used_storage: bool,
     /// Whether the test calls `may_send`.
     asks_first: bool,
+    /// Of the present step.
+    command: String,
+    /// The last one in the thread that plays the run, as `describe_panic` gives it.
+    last_panic: String,
 }
 
 #[derive(Clone, Default)]
@@ -553,10 +601,12 @@ struct Pipe {
     output: Option<BufWriter<Box<dyn Write + Send>>>,
     input: BufReader<Box<dyn Read + Send>>,
     is_joined: bool,
-    /// Counts the questions `runs`. A run of an earlier round writes nothing, because its seed may be played again.
+    /// Counts the questions `runs`. A run of an earlier round writes nothing, because the plan no longer knows it.
     round: u64,
     /// The runs of this round, and the threads that play them.
     runs: Vec<(Weak<Run>, Option<ThreadId>)>,
+    /// By a seed of this round: its last line `at`.
+    told_times: HashMap<u32, u128>,
 }
 
 impl Pipe {
@@ -567,7 +617,7 @@ impl Pipe {
     ) -> Arc<Mutex<Pipe>> {
         let (output, input): (Box<dyn Write + Send>, Box<dyn Read + Send>) = (Box::new(output), Box::new(input));
         let (output, input) = (Some(BufWriter::new(output)), BufReader::new(input));
-        Arc::new(Mutex::new(Pipe { output, input, is_joined, round: 0, runs: vec![] }))
+        Arc::new(Mutex::new(Pipe { output, input, is_joined, round: 0, runs: vec![], told_times: HashMap::new() }))
     }
 
     /// A write fails only after the plan has exited, and its report then says why.
@@ -609,6 +659,7 @@ impl Plan {
             if has_returned.recv_timeout(TIME_TO_RETURN) == Err(mpsc::RecvTimeoutError::Timeout) {
                 // A step blocks the test's thread, and nothing can make that thread panic.
                 let _ = writeln!(io::stderr(), "{report}");
+                UNFINISHED.store(0, Ordering::SeqCst);
                 process::exit(101);
             }
             match output.status.code() {
@@ -627,13 +678,20 @@ impl Plan {
         changes_voters: bool,
     ) -> Vec<ChaosRun<Name>> {
         let mut pipe = lock(&self.pipe);
-        (pipe.round, pipe.runs) = (pipe.round + 1, vec![]);
+        (pipe.round, pipe.runs, pipe.told_times) = (pipe.round + 1, vec![], HashMap::new());
         let reply = pipe.ask("runs").unwrap_or_default();
         drop(pipe);
         let open = |[seed, size]: &[String; 2]| {
-            ChaosRun::open(&self.pipe, parse(seed), &names[..parse(size)], links, changes_voters)
+            let begun = lock(&self.pipe).ask(&format!("begin\t{seed}"))?;
+            let [voters, _, say] = &begun[..] else { return None };
+            if !say.is_empty() {
+                // `cargo test` would hold back an `eprintln!`.
+                let _ = writeln!(io::stderr(), "{say}");
+            }
+            let run = ChaosRun::open(&self.pipe, parse(seed), &names[..parse(size)], links, changes_voters);
+            Some(ChaosRun { voters: names[..parse(voters)].to_vec(), ..run })
         };
-        reply.as_chunks().0.iter().map(open).collect()
+        reply.as_chunks().0.iter().map_while(open).collect()
     }
 
     /// Waits for the exit, and gives the report.
@@ -651,36 +709,138 @@ impl Drop for Plan {
     }
 }
 
+/// How many chaos tests play in this process.
+static UNFINISHED: AtomicUsize = AtomicUsize::new(0);
+
+/// While it lives, an exit of the process is red. Otherwise a Raft that calls `process::exit(0)` would pass.
+struct Unfinished;
+
+impl Unfinished {
+    #[allow(unsafe_code)]
+    fn new() -> Unfinished {
+        unsafe extern "C" {
+            safe fn atexit(action: extern "C" fn()) -> std::ffi::c_int;
+            safe fn _exit(code: std::ffi::c_int) -> !;
+        }
+        extern "C" fn fail() {
+            // A forked server may end as it likes.
+            if UNFINISHED.load(Ordering::SeqCst) > 0 && OWNER.get() == Some(&process::id()) {
+                let _ = writeln!(io::stderr(), "The chaos test failed.\nThe process has ended before the last run.");
+                _exit(101)
+            }
+        }
+        static OWNER: std::sync::OnceLock<u32> = std::sync::OnceLock::new();
+        if OWNER.set(process::id()).is_ok() {
+            atexit(fail);
+        }
+        UNFINISHED.fetch_add(1, Ordering::SeqCst);
+        Unfinished
+    }
+}
+
+impl Drop for Unfinished {
+    fn drop(&mut self) {
+        UNFINISHED.fetch_sub(1, Ordering::SeqCst);
+    }
+}
+
 /// From now on, each panic in the process is an error of the Raft, unless it ends another test.
 fn watch_panics(pipe: &Arc<Mutex<Pipe>>) {
     static PIPES: Mutex<Vec<Weak<Mutex<Pipe>>>> = Mutex::new(Vec::new());
     static HOOK: Once = Once::new();
     lock(&PIPES).push(Arc::downgrade(pipe));
     HOOK.call_once(|| {
-        let previous = panic::take_hook();
+        let (previous, runner) = (panic::take_hook(), Runner::observe());
         panic::set_hook(Box::new(move |info| {
             let pipes: Vec<_> = lock(&PIPES).iter().filter_map(Weak::upgrade).collect();
-            report_panic(&pipes, &info.to_string());
-            previous(info)
+            let place = info.location().map(|it| format!("\n    at {it}")).unwrap_or_default();
+            report_panic(&pipes, &runner, &describe_panic(info.payload()), &place);
+            previous(info);
+            if cfg!(panic = "abort") {
+                wait_for_reports(&pipes)
+            }
         }));
     });
 }
 
-fn report_panic(pipes: &[Arc<Mutex<Pipe>>], error: &str) {
-    let current = Some(thread::current().id());
+fn report_panic(pipes: &[Arc<Mutex<Pipe>>], runner: &Runner, title: &str, place: &str) {
+    let (current, error) = (Some(thread::current().id()), &format!("{title}{place}"));
     let own = pipes.iter().flat_map(|pipe| lock(pipe).runs.clone()).find(|(_, player)| *player == current);
     if let Some(run) = own.and_then(|(run, _)| run.upgrade()) {
-        return run.report(error);
+        if let Ok(mut state) = run.state.try_lock() {
+            state.last_panic = title.to_string();
+        }
+        return run.report(error, None);
     }
-    // A name does not tell a test's thread from one of the Raft. But Rust's test runner is on its stack.
-    let is_other_test = || Backtrace::force_capture().to_string().contains(" test::run_test");
-    for pipe in pipes.iter().filter(|pipe| lock(pipe).is_joined || !is_other_test()) {
+    for pipe in pipes.iter().filter(|pipe| lock(pipe).is_joined || !runner.has_this_thread()) {
         let runs: Vec<_> = lock(pipe).runs.iter().map(|(run, _)| run.upgrade()).collect();
         if matches!(runs[..], [Some(_)]) || error.contains(WRITE_FAILED) {
-            runs.iter().flatten().for_each(|run| run.report(error));
+            runs.iter().flatten().for_each(|run| run.report(error, None));
         } else {
             lock(pipe).tell(&format!("error\t0\t{}", text(error)), true);
         }
+    }
+}
+
+/// Ends each plan before an abort. Its watcher then prints the report, and ends the process.
+fn wait_for_reports(pipes: &[Arc<Mutex<Pipe>>]) {
+    let end = |pipe: &&Arc<Mutex<Pipe>>| lock(pipe).output.take().is_some();
+    if pipes.iter().filter(|pipe| !lock(pipe).is_joined).filter(end).count() > 0 {
+        loop {
+            thread::park()
+        }
+    }
+}
+
+/// Tells the threads of Rust's test runner from those of a Raft, which may have any name.
+struct Runner {
+    /// The name and the stack of the first chaos test's thread.
+    name: Option<String>,
+    stack: Backtrace,
+    /// That of a thread which the runner has not started.
+    other_stack: Backtrace,
+}
+
+impl Runner {
+    fn observe() -> Runner {
+        let other_stack = thread::spawn(Backtrace::force_capture).join().unwrap_or_else(|_| Backtrace::disabled());
+        Runner { name: thread::current().name().map(String::from), stack: Backtrace::force_capture(), other_stack }
+    }
+
+    /// The runner is on the stack of a test. Without symbols, only the addresses of its frames show that.
+    fn has_this_thread(&self) -> bool {
+        let (stack, current) = (Backtrace::force_capture(), thread::current());
+        let is_of_test = |name: Option<&str>| {
+            name.is_some_and(|it| it != "main" && it.chars().all(|it| it.is_alphanumeric() || "_:#".contains(it)))
+        };
+        // The threads of a pool share their first frames too, but have one name, or names with a dash.
+        let has_name =
+            is_of_test(current.name()) && is_of_test(self.name.as_deref()) && current.name() != self.name.as_deref();
+        stack.to_string().contains(" test::run_test")
+            || has_name && self.count_shared_frames(&stack) > self.count_shared_frames(&self.other_stack)
+    }
+
+    fn count_shared_frames(&self, other: &Backtrace) -> usize {
+        let list_addresses = |stack: &Backtrace| -> Vec<String> {
+            format!("{stack:#}").split_whitespace().rev().filter(|it| it.starts_with("0x")).map(String::from).collect()
+        };
+        std::iter::zip(list_addresses(&self.stack), list_addresses(other))
+            .take_while(|(own, other)| own == other)
+            .count()
+    }
+}
+
+fn describe_panic(payload: &(dyn Any + Send)) -> String {
+    let message = payload.downcast_ref::<String>().map(String::as_str).or(payload.downcast_ref().copied());
+    format!("panic: {}", message.unwrap_or("a value that is no text"))
+}
+
+/// The last name of a type, without its parameters.
+fn name_type<Value: ?Sized>(value: &Value) -> &'static str {
+    let path = std::any::type_name_of_val(value).split(['<', '+']).next().unwrap_or_default();
+    match path.rsplit([':', '&']).next().unwrap_or_default().trim() {
+        "str" | "String" | "Arguments" | "Box" => "Error",
+        name => name,
     }
 }
 

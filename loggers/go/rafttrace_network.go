@@ -406,6 +406,11 @@ func (node *Node) Digest(index interface{}, digest string) {
 	node.log("applied", func(trace *WireTrace) error { return trace.Digest(node.life, index, digest) })
 }
 
+// Stored logs one atomic write, as WireTrace.Stored does. In a chaos test, it also logs while the server stops.
+func (node *Node) Stored(changes ...Change) {
+	node.log("stored", func(trace *WireTrace) error { return trace.Stored(node.life, changes...) })
+}
+
 // ApplyChannel gives a channel for the Raft, of the same type as the one that the state machine reads. It logs
 // each command, and passes all messages on until the server stops. They are structs, as in MIT's labs.
 func (node *Node) ApplyChannel(channel interface{}) interface{} {

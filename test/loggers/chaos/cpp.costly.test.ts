@@ -45,4 +45,13 @@ describe.skipIf(!has("g++"))("C++", () => {
     const lines = output.split("\n");
     expect(words.filter((word) => lines.includes(word))).toEqual(words.slice(0, -1));
   });
+
+  test.for([
+    ["ordered-async-calls", ["answered", "failed", "all ended"]],
+    ["async-calls", ["answered", "failed", "all ended", "overtaken"]],
+  ] as const)("a server may reply by callback, and each call ends once: %s", ([name, seen]) => {
+    const lines = runCase(name).output.split("\n");
+    const words = ["answered", "failed", "all ended", "overtaken", "a foreign reply", "miscounted"];
+    expect(words.filter((word) => lines.includes(word))).toEqual(seen);
+  });
 });

@@ -50,6 +50,12 @@ describe.skipIf(!has("javac", "-version"))("the chaos test in Java", { timeout: 
     expect(output).toContain("a handler has outlived its server");
   });
 
+  test("an ordered link begins its handlers in order, and ends each call with a future", () => {
+    expect(play("Callbacks").output).toMatch(
+      /^answered: true, failed: true, fetched: true, open: 0, overtaken: 0, wrong: 0$/m,
+    );
+  });
+
   test.for([
     ["staleRead", /FAILED.*ReadIsFresh/s],
     ["wrongRejection", /FAILED.*RefusedNeverRuns/s],

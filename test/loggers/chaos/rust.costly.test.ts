@@ -8,7 +8,9 @@ import { compileCases } from "./cases-program.ts";
 
 describe.skipIf(!has("rustc"))("Rust", () => {
   const loggers = ["raft_chaos.rs", "raft_trace.rs"];
-  const runCase = compileCases("rust", loggers, "rustc --edition 2024 --test cases.rs -o cases");
+  // Without symbols, it is hardest to tell another test's panic from one of the Raft.
+  const compile = "rustc --edition 2024 -C strip=symbols --test cases.rs -o cases";
+  const runCase = compileCases("rust", loggers, compile);
 
   test.for(["unordered", "ordered", "together", "asks_first"])(
     "a correct Raft is green: %s",

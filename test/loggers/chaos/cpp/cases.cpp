@@ -166,16 +166,36 @@ void make_calls(const Run& run) {
   for (auto [own, count] : *counts) if (count > 1) puts("repeated");
 }
 
+/// Calls from n1 to n2 whose handler replies only when the next one has begun. It prints what has happened to them.
+void make_async_calls(const Run& run) {
+  using Callback = std::function<void(std::optional<int>)>;
+  int number = 0, ended = 0, latest = 0, latest_reply = 0;
+  std::function<void()> reply_to_last = [] {};
+  while (auto step = run.next()) {
+    if (step->kind != "wait") continue;
+    auto deliver = [&, own = ++number](Callback reply) {
+      if (own < std::exchange(latest, own)) puts("overtaken");
+      std::exchange(reply_to_last, [reply, own] { reply(own); })();
+    };
+    run.call_async<int>(run.trace.life("n1"), "n2", deliver, [&, own = number](std::optional<int> reply) {
+      ended++;
+      puts(!reply ? "failed" : *reply != own ? "a foreign reply" : own < std::exchange(latest_reply, own) ? "overtaken" : "answered");
+    });
+  }
+  puts(ended == number ? "all ended" : "miscounted");
+}
+
 int main(int, char** arguments) try {
   chosen = arguments[1];
-  Options options(chosen == "ordered" ? Links::ordered : Links::unordered);
+  Options options(chosen.starts_with("ordered") ? Links::ordered : Links::unordered);
   options.offers = {"read", "inspect"};
   if (chosen == "together") options.together = 3;
   // The first round is red, because no Raft runs. So it has all seeds.
-  if (chosen == "calls") options.together = 12;
+  if (chosen.ends_with("calls")) options.together = 12;
   if (chosen == "wrong-option") options.offers = {"tea"};
   raft_chaos::test(options, [](Run run) {
     if (chosen == "calls") return make_calls(run);
+    if (chosen.ends_with("async-calls")) return make_async_calls(run);
     if (chosen == "blocks") run.next(), pause();
     if (chosen == "reports") run.report("planted crash");
     play(run, chosen.rfind("process", 0) == 0 ? start_process : start_here);

@@ -1,7 +1,19 @@
 /** Each place of docs/chaos.md in which a Raft in C++ can have an error, under each runner. */
-import type { ErrorRow } from "./row.ts";
+import { type ErrorRow, ONLY_STOPS } from "./row.ts";
+
+/** `handler` runs for each failed write, which is `error` there. */
+const afterFailedWrite = (handler: string) => `while (auto step = run.next())
+      if (step->kind == "wait") run.watch([&] {
+        try { run.before_write("n1"); } catch (const raft_chaos::WriteFailed& error) { puts("a write has failed"), fflush(stdout); ${handler}; }
+      })`;
 
 const PLACES = {
+  "an error inside a failed write": afterFailedWrite(
+    "try { crash(); } catch (...) { std::throw_with_nested(error); }",
+  ),
+  "no Raft, and a nested failed write": afterFailedWrite(
+    "struct NoRoom {}; std::throw_with_nested(NoRoom())",
+  ),
   "the test's own step": "crash()",
   "a called server": `while (run.next()) run.call("n1", "n2", [] { return crash(), std::optional(1); }, [] {})`,
   "a watched task": "std::async(std::launch::async, [&] { run.watch(crash); }).wait()",
@@ -43,7 +55,9 @@ export const CPP: readonly ErrorRow[] = [
   toRow("the test's own step", "GoogleTest"),
   toRow("a called server", "main"),
   toRow("a watched task", "main"),
-  { ...toRow("a thread", "main"), ...ENDS_THE_PROCESS },
+  toRow("a thread", "main"),
+  toRow("an error inside a failed write", "main"),
+  { ...toRow("no Raft, and a nested failed write", "main"), says: ONLY_STOPS },
   { ...toRow("an exit with 0", "main"), says: /The chaos test failed\./ },
   { ...toRow("an assert", "main"), ...ENDS_THE_PROCESS },
 ];
