@@ -7,6 +7,21 @@ import { chaosTest } from "../../../loggers/raft-chaos.mjs";
 const PLAYS = {
   idle: (run) => [...run.steps()],
   early() {},
+  echo(run) {
+    run.note("n1", run.voters.join());
+    run.trace.stored("n2", { term: 5 });
+    run.unknown("c1");
+    run.report(new Error("the planted bug"), "n2");
+  },
+  async silent(run) {
+    const calls = [];
+    const /** @type {unknown[]} */ handlers = [];
+    const deliver = () => new Promise((reply) => handlers.push(reply));
+    for (const { kind } of run.steps())
+      if (kind === "wait" && calls.length < 30) calls.push(run.call("n1", "n2", deliver, () => {}));
+    if (!(await Promise.all(calls)).some(Boolean) && handlers.length > 0)
+      console.log("each call has failed");
+  },
   wraps(run) {
     for (const _ of run.steps())
       try {

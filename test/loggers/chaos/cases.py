@@ -1,5 +1,6 @@
 """Chaos tests without a Raft. The argument names one. cases.mjs has the same."""
 
+import asyncio
 import collections
 import sys
 
@@ -49,7 +50,29 @@ def answer_wrongly(run):
             run.answered(step.command, [])
 
 
-PLAYS = {"idle": lambda run: list(run.steps()), "early": lambda run: None, "wraps": wrap_failed_write, "slip": answer_wrongly}
+def echo(run):
+    run.note("n1", ",".join(run.voters))
+    run.trace.stored("n2", {"term": 5})
+    run.unknown("c1")
+    run.report(RuntimeError("the planted bug"), "n2")
+
+
+async def never_reply(run):
+    calls, handlers = [], []
+
+    def deliver():
+        handlers.append(asyncio.Future())
+        return handlers[-1]
+
+    for step in run.steps():
+        if step.kind == "wait" and len(calls) < 30:
+            calls.append(asyncio.create_task(run.call_async("n1", "n2", deliver, lambda: asyncio.sleep(0))))
+            await asyncio.sleep(0)
+    if not any(await asyncio.gather(*calls)) and handlers:
+        print("each call has failed")
+
+
+PLAYS = {"echo": echo, "silent": never_reply, "idle": lambda run: list(run.steps()), "early": lambda run: None, "wraps": wrap_failed_write, "slip": answer_wrongly}
 name = sys.argv[1]
 if name in PLAYS:
     chaos_test(PLAYS[name], ordered=False, together=3)

@@ -3,6 +3,7 @@ import { devNull } from "node:os";
 import { describe, expect, test } from "vitest";
 import { has } from "../wire/folder.ts";
 import { compileCases } from "./cases-program.ts";
+import { expectEcho, WITH_ECHO } from "./echo.ts";
 
 describe.skipIf(!has("g++"))("C++", () => {
   const compile = "g++ -std=c++23 -Wall -Wextra -Werror -pthread cases.cpp -o cases";
@@ -33,6 +34,9 @@ describe.skipIf(!has("g++"))("C++", () => {
     const { status, output } = runCase("unordered", { LOCKSTEP: devNull });
     expect([status, output]).toEqual([1, expect.stringContaining("must be the lockstep.mjs")]);
   });
+
+  test("passes on the voters, notes, writes, unknown outcomes and errors", () =>
+    expectEcho(runCase("echo", WITH_ECHO)));
 
   test("a step that blocks ends the process with the report", () => {
     const { status, output } = runCase("blocks", { LOCKSTEP_STEP_SECONDS: "1" });

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { makeTemporaryFolder } from "../../temporary.ts";
 import { has, newFolder, run, withLoggers } from "../wire/folder.ts";
+import { expectEcho, WITH_ECHO } from "./echo.ts";
 
 const home = makeTemporaryFolder();
 
@@ -71,6 +72,9 @@ describe.runIf(has("go", "version"))("the chaos test in Go", () => {
     expect(runTwice("NoSuchTest")).toContain("(cached)");
     expect(runTwice("TestRaft")).toMatch(/^ok\s+cases\s+[\d.]+s/);
   });
+
+  test("passes on the voters, notes, writes, unknown outcomes and errors", () =>
+    expectEcho(runTest("TestEcho", WITH_ECHO)));
 
   test("logs what a stopped server applies, until its restart", () => {
     const traces = newFolder();

@@ -6,6 +6,7 @@ import { beforeAll, describe, expect, test } from "vitest";
 import { ROOT } from "../../docs/documents.ts";
 import { makeTemporaryFolder } from "../../temporary.ts";
 import { has, newFolder, run } from "../wire/folder.ts";
+import { expectEcho, WITH_ECHO } from "./echo.ts";
 
 const SOURCES = join(import.meta.dirname, "java");
 const CLIENT = ["RaftTrace.java", "FaultyNetwork.java", "RaftChaos.java"];
@@ -66,6 +67,9 @@ describe.skipIf(!has("javac", "-version"))("the chaos test in Java", { timeout: 
     expect(output).toMatch(report);
     expect(status).toBe(1);
   });
+
+  test("passes on the voters, notes, writes, unknown outcomes and errors", () =>
+    expectEcho(play("ChaosCases echo", WITH_ECHO)));
 
   test("an uncaught error in the process of a server is red", () => {
     const { status, output } = play("ProcessCases crash");

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { has } from "../wire/folder.ts";
 import { compileCases } from "./cases-program.ts";
+import { expectEcho, WITH_ECHO } from "./echo.ts";
 
 describe.skipIf(!has("rustc"))("Rust", () => {
   const loggers = ["raft_chaos.rs", "raft_trace.rs"];
@@ -40,6 +41,9 @@ describe.skipIf(!has("rustc"))("Rust", () => {
     const { status, output } = runCase("--exact unordered", { LOCKSTEP: devNull });
     expect([status, output]).toEqual([101, expect.stringContaining("must be the lockstep.mjs")]);
   });
+
+  test("passes on the voters, notes, writes, unknown outcomes and errors", () =>
+    expectEcho(runCase("--exact echo", WITH_ECHO)));
 
   test("a step that blocks ends the process with the report", () => {
     const { status, output } = runCase("--exact blocks", { LOCKSTEP_STEP_SECONDS: "1" });

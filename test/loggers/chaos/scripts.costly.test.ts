@@ -7,6 +7,7 @@ import { ROOT, readDocument } from "../../docs/documents.ts";
 import { readBlock } from "../packages/user.ts";
 import { newFolder, run } from "../wire/folder.ts";
 import { BUGS } from "./bugs.ts";
+import { expectEcho, WITH_ECHO } from "./echo.ts";
 import { createFolder, EXAMPLES, edit } from "./project.ts";
 
 /** Real timers starve on a busy machine. The test must then say so, and accuse nobody. */
@@ -91,6 +92,14 @@ describe.for([
     expect([status, output]).toEqual([1, expect.stringMatching(text)]);
     const [kept = ""] = readdirSync(join(folder, "traces"));
     expect(readFileSync(join(folder, "traces", kept, "seed-1.steps"), "utf8")).toMatch(/^lockstep/);
+  });
+
+  test("passes on the voters, notes, writes, unknown outcomes and errors", () =>
+    expectEcho(run(`${command} echo`, createFolder(), WITH_ECHO)));
+
+  test("a call fails if its receiver stops before it has replied", () => {
+    const { output } = run(`${command} silent`, createFolder(), { LOCKSTEP_SEEDS: "1" });
+    expect(output).toContain("each call has failed");
   });
 
   test("a program that is no plan gives no pass", () => {

@@ -185,6 +185,13 @@ void make_async_calls(const Run& run) {
   puts(ended == number ? "all ended" : "miscounted");
 }
 
+void echo(const Run& run) {
+  run.note("n1", run.voters.front() + "," + run.voters.back());
+  run.trace.stored("n2", Json::object({{"term", 5}}));
+  run.unknown("c1");
+  run.watch([] { throw std::runtime_error("the planted bug"); }, "n2");
+}
+
 int main(int, char** arguments) try {
   chosen = arguments[1];
   Options options(chosen.starts_with("ordered") ? Links::ordered : Links::unordered);
@@ -196,6 +203,7 @@ int main(int, char** arguments) try {
   raft_chaos::test(options, [](Run run) {
     if (chosen == "calls") return make_calls(run);
     if (chosen.ends_with("async-calls")) return make_async_calls(run);
+    if (chosen == "echo") return echo(run);
     if (chosen == "blocks") run.next(), pause();
     if (chosen == "reports") run.report("planted crash");
     play(run, chosen.rfind("process", 0) == 0 ? start_process : start_here);

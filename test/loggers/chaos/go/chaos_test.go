@@ -3,8 +3,10 @@
 package cases
 
 import (
+	"errors"
 	"os"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -141,6 +143,17 @@ func TestKnownPanic(t *testing.T) {
 			}
 			play(run)
 		})
+	})
+}
+
+func TestEcho(t *testing.T) {
+	chaos.Test(t, func(run *rafttrace.ChaosRun) {
+		run.Note("n1", strings.Join(run.Voters, ","))
+		node := run.Network.Start("n2")
+		run.Network.Stop("n2")
+		node.Stored(rafttrace.StoredTerm(5))
+		run.Unknown("c1")
+		run.ReportAt("n2", errors.New("the planted bug"))
 	})
 }
 

@@ -1,6 +1,7 @@
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -24,11 +25,20 @@ public final class ChaosCases {
     // The Raft counts ticks. So the timeout limits only slow writes, and the wait for a handler that outlives a stop.
     RaftChaos chaos = new RaftChaos(links, name.equals("outlives") ? 10_000 : 1).together(name.equals("together") ? 3 : 1);
     try {
-      chaos.offers("read", name.equals("wrongOffer") ? "fly" : "inspect", "unplug").test(run -> new ChaosCases(run).play());
+      chaos.offers("read", name.equals("wrongOffer") ? "fly" : "inspect", "unplug").test(name.equals("echo") ? ChaosCases::echo : run -> new ChaosCases(run).play());
     } finally {
       // The test would hang here if the plan outlived it.
       for (ProcessHandle child : (Iterable<ProcessHandle>) ProcessHandle.current().children()::iterator) child.onExit().join();
     }
+  }
+
+  private static void echo(RaftChaos.Run run) {
+    run.note("n1", String.join(",", run.voters));
+    FaultyNetwork.Endpoint endpoint = run.network.start("n2");
+    endpoint.stop();
+    endpoint.stored(RaftTrace.Change.term(5));
+    run.unknown("c1");
+    run.report(new CompletionException(new IllegalStateException("the planted bug")), "n2");
   }
 
   private ChaosCases(RaftChaos.Run run) throws ReflectiveOperationException {

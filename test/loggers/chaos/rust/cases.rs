@@ -163,6 +163,16 @@ fn answers_early() {
 }
 
 #[test]
+fn echo() {
+    prepare(Links::Unordered).test(|run| {
+        run.note("n1", run.voters.join(","));
+        run.trace.stored("n2", &[raft_trace::Stored::Term(5)]).unwrap();
+        run.unknown("c1");
+        run.report_at("n2", &std::io::Error::other("the planted bug"));
+    })
+}
+
+#[test]
 fn wrong_option() {
     prepare(Links::Unordered).offers(&["tea"]).test(|_| {})
 }
