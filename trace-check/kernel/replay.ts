@@ -152,6 +152,7 @@ export class Replay {
     this.#rejections?.finish();
     this.#shownCommits?.finish();
     const assumptions = reader.excuses.list();
+    const lacksWrites = this.#header.format === "wire" && this.#header.stores === undefined;
     return {
       isCertified: true,
       steps: this.#network.steps,
@@ -160,7 +161,7 @@ export class Replay {
       readAs: reader.mapping.readAs,
       assumed: this.#assumptions.finish(),
       ...(assumptions.length > 0 && { assumptions }),
-      unseen: [...this.#unseen.keys()],
+      unseen: [...this.#unseen.keys(), ...(lacksWrites ? ["writes"] : [])],
       hiddenEntries: entries.contents.filter(({ firstLogged }) => firstLogged === undefined).length,
     };
   }

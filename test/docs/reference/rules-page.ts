@@ -2,6 +2,7 @@
 import { EXPLAINED_RULES } from "../../../trace-check/report/explain/rules/index.ts";
 import { CLIENT_RULES, SAFE_RULES } from "../../../trace-check/report/explain/rules/safe-rules.ts";
 import { OUTCOME_PROPERTIES } from "../../../trace-check/violations/invariants/violation.ts";
+import { DISK_RULES } from "../../../trace-check/violations/wire/disks/rules.ts";
 import { HARMS, WIRE_RULES } from "../../../trace-check/violations/wire/rules.ts";
 import { CLIENT_HARMS, STALL_RULES } from "../../../trace-check/violations/wire/service-rules.ts";
 import { code, codeList, page, table } from "./markdown.ts";
@@ -36,6 +37,9 @@ export function rulesPage(): string {
     "## Messages",
     sentences(WIRE_RULES),
     `\`--allow\` does not apply to ${codeList(HARMS.filter((it) => it in WIRE_RULES))}.`,
+    "## Disks",
+    "These apply to a wire trace that [logs its writes](../traces.md#writes).",
+    sentences(DISK_RULES),
     "## The chaos test",
     "[A chaos test](../chaos.md) also checks what its clients see, and that the Raft makes progress. Only `--expect` accepts a failure of these.",
     sentences({ ...CLIENT_HARMS, ...STALL_RULES }),

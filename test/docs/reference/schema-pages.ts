@@ -141,6 +141,7 @@ export function traceFieldsPage(): string {
     section("A call", "call"),
     section("A state", "state"),
     section("An entry", "entry"),
+    section("A write", "write"),
     section("A client's request", "asked"),
     section("An answer to a client", "answered"),
     "## Messages",

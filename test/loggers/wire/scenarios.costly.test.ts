@@ -8,6 +8,7 @@
  *   applied           SERVER INDEX COMMAND
  *   call              SERVER TERM ROLE VOTE COMMAND
  *   restarted SERVER;  endSetUp VOTERS;  beginForced;  endForced VOTERS
+ *   writes            FILE: logs each kind of write
  *   object            logs one command of a class in three messages, and as applied
  */
 
@@ -49,6 +50,14 @@ const SCENARIOS: Readonly<Record<string, Scenario>> = {
     calls: (file) => [["wire", file, "a,b,c", "", 1], ...elect("a", "b")],
     outline: [{ servers, firstIndex: 1 }, ROUND],
     verdicts: ["PASSED"],
+  },
+  writes: {
+    calls: (file) => [["writes", file]],
+    outline: [
+      { servers: ["a", "b"], stores: ["term", "vote", "entries", "snapshots"] },
+      "a1 a2 a3 a4",
+    ],
+    verdicts: ["NOTHING TO CHECK"],
   },
   "first-index-of-handlers": {
     calls: (file) => [

@@ -20,6 +20,7 @@ import { runProgram } from "../../cli/program.ts";
 import { chooseCount, isLong, SEED_OFFSET, sample, thin } from "../../sample.ts";
 import { type Line, randomFrom } from "../damage/correct-runs.ts";
 import { linesOf } from "../handlers/lines.ts";
+import { traceOf } from "./as-tla.ts";
 import { damaged } from "./damage.ts";
 import { SAMPLES } from "./samples.ts";
 import { ALL_TWINS } from "./twins-of-state.ts";
@@ -27,91 +28,6 @@ import { ALL_TWINS } from "./twins-of-state.ts";
 const DAMAGED_COPIES = chooseCount({ daily: 0, long: 1, soak: 10 });
 const TRACES_PER_RUN = 200;
 const RULES_OF_LOGS = ["OneLeaderPerTerm", "IsLeader", "LogMatching", "LeaderAppendOnly"];
-
-const TYPES: Readonly<Record<string, string>> = {
-  RequestVoteRequest: "Ask",
-  RequestVoteResponse: "Vote",
-  AppendEntriesRequest: "Entries",
-  AppendEntriesResponse: "Ack",
-  InstallSnapshotRequest: "Snapshot",
-  InstallSnapshotResponse: "Ack",
-  ReadReply: "Commit",
-};
-
-function tla(value: unknown): string {
-  if (typeof value === "boolean") return value ? "TRUE" : "FALSE";
-  if (typeof value !== "object" || value === null) return JSON.stringify(value);
-  if (value instanceof Set) return `{${[...value].map(tla)}}`;
-  if (Array.isArray(value)) return `<<${value.map(tla)}>>`;
-  return `[${Object.entries(value).map(([name, each]) => `${name} |-> ${tla(each)}`)}]`;
-}
-
-const isContent = (field: string) => !["type", "term", "from", "to"].includes(field);
-
-function eventOf({ server, sent, received, applied }: Line): Line {
-  const message = sent ?? received;
-  if (applied)
-    return {
-      server,
-      kind: "applied",
-      index: applied.index,
-      command: applied.command ?? "",
-      digest: applied.stateDigest ?? "",
-    };
-  if (!message) return { server, kind: "restarted" };
-  const { from = server, to = server, term, id = [], entries = [], matchIndex = -1 } = message;
-  const type = message.preVote ? "PreVote" : (TYPES[message.type] ?? "Other");
-  const isRejection = (message.success ?? message.voteGranted) === false;
-  return {
-    server,
-    kind: sent ? "sent" : "received",
-    ...(isRejection ? { type: "Refusal", of: type } : { type }),
-    ...(type === "Other" && { of: message.type, hasContent: Object.keys(message).some(isContent) }),
-    from,
-    to,
-    term,
-    ids: new Set([id].flat()),
-    index: message.lastLogIndex ?? message.prevLogIndex ?? message.lastIncludedIndex ?? 0,
-    indexTerm:
-      message.lastLogTerm ??
-      message.prevLogTerm ??
-      message.lastIncludedTerm ??
-      message.commitTerm ??
-      0,
-    commit: message.leaderCommit ?? message.lastIncludedIndex ?? message.commit ?? 0,
-    matchIndex,
-    logEnd: message.lastLogIndex ?? -1,
-    ...toSets(message.configuration),
-    entries: entries.map(({ term, command, configuration }: Line) => ({
-      term,
-      command,
-      form: /[a-z]+/i.exec(command)?.[0] ?? "",
-      ...toSets(configuration),
-    })),
-  };
-}
-
-function toSets(configuration: Line | undefined) {
-  const lists: string[][] = configuration?.voterSets ?? [
-    configuration?.voters,
-    configuration?.newVoters,
-  ];
-  const [voters, ...later] = lists.map((list) => new Set(list));
-  return { voters, newVoters: later.at(-1) ?? new Set(), middleSets: new Set(later.slice(0, -1)) };
-}
-
-function traceOf([header = {}, ...lines]: readonly Line[]): string {
-  const { servers, voters = servers, goesByApplied = false, commitQuorum = 0 } = header;
-  const sets = { servers: new Set(servers), voters: new Set(voters) };
-  return tla({
-    ...sets,
-    votersChange: header.votersChange ?? false,
-    goesByApplied,
-    commitQuorum,
-    startIndex: 0,
-    events: lines.map(eventOf),
-  });
-}
 
 /**
  * Each trace gets a copy of the module, because TLC computes a definition only once if it has no

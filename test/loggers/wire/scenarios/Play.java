@@ -35,6 +35,16 @@ public class Play {
     }
   }
 
+  static void logWrites(String file) throws Exception {
+    List<String> both = List.of("a", "b");
+    try (var own = new RaftTrace.Wire(file, both, null, Map.of("stores", List.of("term", "vote", "entries", "snapshots")))) {
+      own.stored("a", RaftTrace.Change.term(2), RaftTrace.Change.vote("a"), RaftTrace.Change.voteTerm(2));
+      own.stored("a", RaftTrace.Change.entries(1, 1, 1), RaftTrace.Change.deleteFrom(2));
+      own.stored("a", RaftTrace.Change.entries(2, 2).withVoters(both));
+      own.stored("a", RaftTrace.Change.snapshot(2, 2).withVoters(both));
+    }
+  }
+
   public static void main(String[] arguments) throws Exception {
     RaftTrace.Wire wire = null;
     RaftTrace handlers = null;
@@ -52,6 +62,7 @@ public class Play {
         case "sent": wire.sent(a, RaftTrace.to(b, buildMessage(words))); break;
         case "received": wire.received(a, RaftTrace.from(b, buildMessage(words))); break;
         case "applied": wire.applied(a, Long.parseLong(b), c); break;
+        case "writes": logWrites(a); break;
         case "restarted": wire.restarted(a); break;
         case "endSetUp":
           if (wire != null) wire.endSetUp(names(a));

@@ -22,6 +22,25 @@ type Entry struct {
 	Operation interface{} `json:"operation"`
 }
 
+func logWrites(file string) error {
+	both := []string{"a", "b"}
+	own, err := rafttrace.OpenWire(file, both, "", rafttrace.Header{"stores": []string{"term", "vote", "entries", "snapshots"}})
+	if err != nil {
+		return err
+	}
+	for _, write := range [][]rafttrace.Change{
+		{rafttrace.StoredTerm(2), rafttrace.StoredVote("a"), rafttrace.StoredVoteTerm(2)},
+		{rafttrace.StoredEntries(1, 1, 1), rafttrace.DeletedFrom(2)},
+		{rafttrace.StoredEntries(2, 2).WithVoters(both)},
+		{rafttrace.StoredSnapshot(2, 2).WithVoters(both)},
+	} {
+		if err := own.Stored("a", write...); err != nil {
+			return err
+		}
+	}
+	return own.Close()
+}
+
 func must(err error) {
 	if err != nil {
 		panic(err)
@@ -78,6 +97,8 @@ func main() {
 			err = wire.Received(a, rafttrace.From(b, buildMessage(c, number(d), number(e), f)))
 		case "applied":
 			err = wire.Applied(a, number(b), c)
+		case "writes":
+			err = logWrites(a)
 		case "restarted":
 			_, err = wire.Restarted(a)
 		case "endSetUp":

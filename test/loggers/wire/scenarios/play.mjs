@@ -6,6 +6,17 @@ class Put {
   key = "k";
 }
 
+function logWrites(file) {
+  const stores = ["term", "vote", "entries", "snapshots"];
+  const own = new WireTrace(file, { servers: ["a", "b"], stores });
+  const configuration = { voterSets: [["a", "b"]] };
+  own.stored("a", [{ term: 2 }, { vote: "a" }, { voteTerm: 2 }]);
+  own.stored("a", [{ first: 1, terms: [1, 1] }, { deleteFrom: 2 }]);
+  own.stored("a", [{ first: 2, terms: [2], configuration }]);
+  own.stored("a", [{ snapshot: 2, snapshotTerm: 2, configuration }]);
+  own.close();
+}
+
 function buildMessage(kind, term, index, command) {
   if (kind === "ask") return { type: "RequestVoteRequest", term, lastLogIndex: 0, lastLogTerm: 0 };
   if (kind === "vote") return { type: "RequestVoteResponse", term, voteGranted: true };
@@ -29,6 +40,7 @@ for (const line of readFileSync("script.txt", "utf8").split("\n")) {
   else if (call === "received")
     trace.received(a, cameFrom(b, buildMessage(c, Number(d), Number(e), f)));
   else if (call === "applied") trace.applied(a, Number(b), c);
+  else if (call === "writes") logWrites(a);
   else if (call === "restarted") trace.restarted(a);
   else if (call === "endSetUp") trace.endSetUp(a ? a.split(",") : undefined);
   else if (call === "beginForced") trace.beginForced();

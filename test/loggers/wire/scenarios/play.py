@@ -16,6 +16,16 @@ class Entry:
     operation: object
 
 
+def log_writes(file):
+    own = WireTrace(file, ["a", "b"], stores=["term", "vote", "entries", "snapshots"])
+    voters = {"configuration": {"voterSets": [["a", "b"]]}}
+    own.stored("a", [{"term": 2}, {"vote": "a"}, {"voteTerm": 2}])
+    own.stored("a", [{"first": 1, "terms": [1, 1]}, {"deleteFrom": 2}])
+    own.stored("a", [{"first": 2, "terms": [2], **voters}])
+    own.stored("a", [{"snapshot": 2, "snapshotTerm": 2, **voters}])
+    own.close()
+
+
 def build_message(kind, term, index, command):
     term, index = int(term), int(index)
     if kind == "ask":
@@ -42,6 +52,8 @@ with open("script.txt", encoding="utf-8") as script:
             trace.received(a, came_from(b, build_message(c, d, e, f)))
         elif call == "applied":
             trace.applied(a, int(b), c)
+        elif call == "writes":
+            log_writes(a)
         elif call == "restarted":
             trace.restarted(a)
         elif call == "endSetUp":

@@ -19,6 +19,16 @@ fn build_message(from: &str, to: &str, words: &[&str]) -> Message {
     Message { from: from.into(), to: to.into(), term, content }
 }
 
+fn log_writes(file: &str) -> std::io::Result<()> {
+    use raft_trace::Stored;
+    let own = WireTrace::open_with(file, TraceHeader::new(["a", "b"]).stores(&["term", "vote", "entries", "snapshots"]))?;
+    let sets = &[vec!["a", "b"]];
+    own.stored("a", &[Stored::Term(2), Stored::Vote(Some("a")), Stored::VoteTerm(2)])?;
+    own.stored("a", &[Stored::Entries { first: 1, terms: &[1, 1] }, Stored::DeletedFrom(2)])?;
+    own.stored("a", &[Stored::Voters { index: 2, term: 2, sets }])?;
+    own.stored("a", &[Stored::Snapshot { index: 2, term: 2, sets }]).map(drop)
+}
+
 fn build_header(servers: &str, execution: &str, first_index: &str) -> TraceHeader {
     let header = TraceHeader::new(servers.split(','));
     let header = if execution.is_empty() { header } else { header.execution(execution) };
@@ -41,6 +51,7 @@ fn main() -> std::io::Result<()> {
             ("sent", Some(wire), _) => drop(wire.sent(a, &build_message(a, b, &words))?),
             ("received", Some(wire), _) => drop(wire.received(a, &build_message(b, a, &words))?),
             ("applied", Some(wire), _) => drop(wire.applied(a, b.parse().unwrap(), Some(c))?),
+            ("writes", _, _) => log_writes(a)?,
             ("restarted", Some(wire), _) => drop(wire.restarted(a)?),
             ("endSetUp", Some(wire), _) if a.is_empty() => wire.end_set_up()?,
             ("endSetUp", Some(wire), _) => wire.end_set_up_with_voters(&voters)?,

@@ -1,5 +1,5 @@
 /**
- * Holds the disk of one server against its promises, line by line: `Promises` and `Rules` of
+ * Holds the disk of one server against its promises, line by line: the promises and the rules of
  * spec/extensions/PowerLoss.tla. Each promised entry is compared once, and then only if a write
  * touches it.
  */
@@ -44,7 +44,7 @@ export class Keeper {
   #shown: (Promising & { readonly vote: string }) | undefined;
   /** It must keep the log of that term's leader up to this index. */
   #promised: (Promising & { readonly index: number }) | undefined;
-  /** Its last request for votes, until it restarts. */
+  /** Its last request for votes. Those votes may arrive after a restart. */
   #campaign: { readonly term: number; readonly at: At } | undefined;
   /** The terms of the leaders that it has heard, in rising order. */
   readonly #heard: number[] = [];
@@ -65,10 +65,6 @@ export class Keeper {
   }
 
   // What the server learns.
-
-  restart(): void {
-    this.#campaign = undefined;
-  }
 
   takeUnlogged({ term, index }: Unlogged): void {
     const old = this.#unlogged;

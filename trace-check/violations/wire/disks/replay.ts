@@ -47,7 +47,6 @@ export class Replay {
         for (const change of step.changes) this.#checkSnapshotVoters(change, step.at);
         break;
       case "restart":
-        keeper.restart();
         this.#led = undefined;
         break;
       case "unlogged":
@@ -143,8 +142,10 @@ export class Replay {
     const { name } = this.#server;
     const stored = disk.termAt(index);
     if (index <= disk.base.index) return;
-    if (this.#led !== undefined && this.#led >= Math.max(heard, stored ?? 0)) {
-      if (logs.pointAt(this.#led, index) !== undefined) return this.#commit(this.#led, index, at);
+    const led = this.#led ?? -1;
+    if (led >= Math.max(heard, stored ?? 0) && logs.pointAt(led, index) !== undefined) {
+      this.#commit(led, index, at);
+      return;
     }
 
     // A sole voter leads without a message.
@@ -180,7 +181,10 @@ export class Replay {
       return;
     }
     // It may count by a change of the voters that it has neither sent nor stored yet.
-    if (members.canCommit(holders, term, index)) return doubt("hiddenChange", at);
+    if (members.canCommit(holders, term, index)) {
+      doubt("hiddenChange", at);
+      return;
+    }
     if (this.#server.tenures.get(term)?.refuted.has(at)) return;
 
     const early = [...this.#unbacked.values()].filter(

@@ -7,7 +7,7 @@ import { NO_INDEX } from "../../../read/wire/format.ts";
 import type { DiskChange } from "../../../read/wire/stored.ts";
 import type { PositiveReply } from "../collect-replies.ts";
 import type { WireServer } from "../facts.ts";
-import { endOf } from "../requests.ts";
+import { endOf, type WireRequest } from "../requests.ts";
 
 /** An acknowledgement of a leader's log up to an index. */
 export interface Ack {
@@ -131,15 +131,19 @@ export class Steps {
     else if (index !== undefined) this.all.push({ is: "snapshot", at, index });
   }
 
-  #takeAck(isSent: boolean, { message, at, requests, term: sure }: PositiveReply): void {
+  /** A part of a snapshot promises nothing. Nor does a reply that tells its sender a later term. */
+  #isNoPromise({ message: { id, term: own }, requests, term }: PositiveReply): boolean {
+    const isUnfinished = ({ kind, at, term }: WireRequest) =>
+      kind === "snapshot" && (own > term || this.#parts.has(at));
+    return term === undefined || (id !== undefined && requests.some(isUnfinished));
+  }
+
+  #takeAck(isSent: boolean, reply: PositiveReply): void {
+    if (isSent && this.#isNoPromise(reply)) return;
+    const { message, at, requests, term: sure } = reply;
     const { id, matchIndex, from, to } = message;
     const [is, peer] = isSent ? (["ack", to] as const) : (["credit", from] as const);
     const isBare = id === undefined && matchIndex === undefined;
-    // A snapshot of an old term may get a reply that only tells its sender the later term.
-    const isSnapshot = id !== undefined && requests.some(({ kind }) => kind === "snapshot");
-    if (isSent && (sure === undefined || (isSnapshot && message.term > sure))) return;
-    if (isSent && id !== undefined && requests.some((it) => this.#parts.has(it.at))) return;
-
     const isSure =
       id === undefined ? !isBare : requests.every((it) => it.count > 0 || it.kind === "snapshot");
     // The sender is held to the shortest request that it may answer. The receiver may rely on any.
