@@ -285,6 +285,8 @@ ShownBefore(n) == Max({0} \cup {E[k].term : k \in Before(n, Logged("sent", {"Ask
 \* A thread may send an old request late.  But no thread survives a restart.
 KeepsShownTerm ==
   /\ \A n \in SentYes : Answers[n] # {} => \E k \in Answers[n] : ShownBefore(k) <= E[k].term
+  /\ \A n \in SentYes : \A k \in Answers[n] :
+       \A r \in Before(k, Events) : E[r].kind = "restarted" => ShownBefore(r) <= E[k].term
   /\ \A n \in Logged("sent", {"Ask", "Entries"}) :
        \A k \in Before(n, Events) : E[k].kind = "restarted" => ShownBefore(k) <= E[n].term
 

@@ -45,6 +45,7 @@ import {
   UNSENT_CHANGE,
 } from "../violations/wire/rules.ts";
 import { CLIENT_HARMS } from "../violations/wire/service-rules.ts";
+import { suspectOldCommit } from "./old-commit.ts";
 import { mayBeUnsentChange, suspectUnsentChange, takesVotersChange } from "./unsent-change.ts";
 import { checkBestReading } from "./wire-reading.ts";
 
@@ -139,7 +140,10 @@ export function* checkWire(sections: readonly Section[], options: WireOptions): 
     ...result,
     accusations: [...accusations, ...inAnyCase],
     *certify() {
-      const certification = yield* certifier.certify(reading);
+      const found = yield* certifier.certify(reading);
+      const certification = reader.header.lateStart
+        ? yield* suspectOldCommit(found, sections, reading)
+        : found;
       if (!mayChange || !takesVotersChange(reader.header)) return certification;
       return yield* suspectUnsentChange(certification, sections, reading);
     },

@@ -45,6 +45,8 @@ const TESTS: Readonly<Record<string, Tests>> = {
   RefusedCannotCommit: { rejectsUnsent: rejectsUnsentEntry },
   IsCommitted: { commitOutlivesTerm: keepsCommitOfLostTerm, commitFromPreVote: learnsFromPreVote },
   EntryIsOfThisTerm: { allVotersHold: isHeldByAllVoters },
+  MatchIndexIsTrue: { rejectionShowsMatch: matchesByRejection },
+  MayCommit: { rejectionShowsMatch: commitsByRejections },
   ReadSeesCommitIndex: { readsBeforeApply: readsOwnTermAsLeader },
 };
 
@@ -212,6 +214,39 @@ function readsOwnTermAsLeader({ server, checker }: Case): boolean {
   const { basis, index = 0 } = checker.clients.subject ?? {};
   const leader = basis?.leader;
   return leader?.server === server.id && server.termAt(index) === leader.term;
+}
+
+function matchesByRejection(failed: Case): boolean {
+  const [peer] = failed.step.args;
+  return isShownByRejection(failed, peer as number);
+}
+
+function commitsByRejections(failed: Case): boolean {
+  const { server, value: index } = failed;
+  const holds = (id: number) =>
+    id === server.id || server.matchOf(id) >= index || isShownByRejection(failed, id);
+  return voterSets(server.configuration()).every(
+    (voters) => 2 * voters.filter(holds).length > voters.length,
+  );
+}
+
+/** Whether a leader has got a rejection whose sender had an entry of this term, at the step's index or later. */
+function isShownByRejection({ server, call, checker, value: index }: Case, peer: number): boolean {
+  const { term, name } = server;
+  const listEnds = (messages: readonly (LoggedMessage | null)[]) =>
+    messages.flatMap((it) => {
+      const isBetween = it?.to === name && it.from === server.cluster.nameOf(peer);
+      return isBetween && it.success === false && it.term === term ? (it.lastLogIndex ?? []) : [];
+    });
+  const received = listEnds([call.received, ...checker.history.map((it) => it.call.received)]);
+  return checker.history.some(({ call: { sent }, after }) =>
+    listEnds(sent).some(
+      (end) =>
+        end >= index &&
+        received.includes(end) &&
+        new ServerView({ state: after }, peer).termAt(end) === term,
+    ),
+  );
 }
 
 function answersAbove({ answered = [] }: Call, index: number): boolean {

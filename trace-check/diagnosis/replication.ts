@@ -304,6 +304,12 @@ function invalidChange(context: CallContext): Diagnosis {
   return ["OwnTermIsCommitted", early, "commit an entry of its term first"];
 }
 
+function appliesEarly(context: CallContext): Diagnosis {
+  const [index] = context.args;
+  const facts = `${context.who} applied up to index ${index}. ${knownCommitText(context)}`;
+  return ["MayApply", facts, "apply an entry only after it is committed"];
+}
+
 function leaderErases({ who, server }: CallContext): Diagnosis {
   const facts = `${who} leads term ${server.term}, and erased or replaced entries.`;
   return ["LeaderAppendOnly", facts, "only append while it leads"];
@@ -333,7 +339,7 @@ export const REPLICATION_DIAGNOSERS: Diagnosers = {
   AcknowledgedIndex: [wronglyAccepted, keptConflict, acknowledgesTooMuch],
   MatchIndexIsTrue: [miscountedReply, unacknowledgedMatch],
   MayCommit: [miscountedReply, tooFewHolders],
-  IsCommitted: [lostCommittedEntry, notCommitted],
+  IsCommitted: [oldEntryReturns, lostCommittedEntry, notCommitted],
   CommitIsNotAhead: [requestOfOtherTerm, snapshotUnderOldTerm],
   MayFollow: invalidChange,
   MayBeOverwritten: [requestOfOtherTerm, leaderErases],
@@ -355,11 +361,7 @@ export const REPLICATION_DIAGNOSERS: Diagnosers = {
     const facts = `Only witnesses have acknowledged entry ${index}.`;
     return ["CommandIsStored", facts, "wait until a server has stored the command"];
   },
-  MayApply(context) {
-    const [index] = context.args;
-    const facts = `${context.who} applied up to index ${index}. ${knownCommitText(context)}`;
-    return ["MayApply", facts, "apply an entry only after it is committed"];
-  },
+  MayApply: [oldEntryReturns, appliesEarly],
   LastAppliedGrows({ who, server, args: [index] }) {
     const facts = `${who}'s lastApplied went back from ${server.lastApplied} to ${index}.`;
     return ["LastAppliedGrows", facts, "apply each entry once"];

@@ -6,6 +6,7 @@ import { fieldsOf } from "../read/files/fields.ts";
 import { gatherNotices } from "../read/files/notices.ts";
 import type { ParsedLine, Section } from "../read/files/sections.ts";
 import { type Batches, receive } from "../read/files/work.ts";
+import { KnownSpellings } from "../read/mapping/spellings.ts";
 import { seemsToChangeMembers } from "../survey/member-words.ts";
 import type { UncertifiedCause } from "../verdict/uncertified.ts";
 
@@ -43,7 +44,15 @@ export function createKernel(sections: readonly Section[], reading: Reading): Ke
     ignored: it.header.ignored,
     header: hasHeader(it) ? fieldsOf(it.header.value) : {},
   }));
-  return new Kernel(headers, { ...reading, mapping: sections[0]?.mapping }, seemsToChangeMembers);
+  const mapping = sections[0]?.mapping;
+  const { speller } = mapping ?? {};
+  const isChange = speller instanceof KnownSpellings ? speller.libraries.watchChanges() : undefined;
+  return new Kernel(
+    headers,
+    { ...reading, mapping },
+    (content, servers, { term, others }) =>
+      isChange?.(term, others) || seemsToChangeMembers(content, servers),
+  );
 }
 
 /** The lines that a certificate must explain. In a file of etcd's raft, that includes the first. */

@@ -28,6 +28,17 @@ export const MAX_LINES_FOR_SETTING = 100_000;
 
 const MAX_TRIED_ENTRIES = 4;
 
+const EMPTY_LISTS = "line.applied=applied|[]";
+const APPLIES_NOTHING = "a call without applied has applied nothing";
+
+/** A list `applied` that is left out stops the search with one of these causes. */
+const OF_MISSING_LIST: readonly unknown[] = [
+  "unexplainedLine",
+  "missingLines",
+  "skippedEntry",
+  "unmatchedCommand",
+] satisfies UncertifiedCause[];
+
 /** Why a trace has not passed. */
 export type Obstacle =
   | { readonly broken: Accusation; readonly cause?: undefined }
@@ -45,6 +56,8 @@ interface Search {
   /** Null if the entries have only the format's fields. */
   takeCensus(): Work<Census | null>;
   helps(change: Change): Work<boolean>;
+  /** Says how to add a setting of the mapping. */
+  advise(condition: string, text: string): HelpingSetting;
 }
 
 /** Null if none of the settings helps. */
@@ -55,9 +68,7 @@ export function* findHelpingSetting(
   settings: Settings,
   decide: Decide,
 ): Work<HelpingSetting | null> {
-  const { strict, lateStart, allow, read = [], mapping, from, isSimulated, effort } = settings;
-  if (from || isSimulated || !effort.has("certificate")) return null;
-  if (countLines(logged) > MAX_LINES_FOR_SETTING) return null;
+  if (!mayTry(logged, settings)) return null;
 
   const search: Search = {
     execution,
@@ -69,23 +80,56 @@ export function* findHelpingSetting(
       return takeCensus(yield* takeSample(logged), stated);
     },
     *helps(change) {
-      const entries = change.read === undefined ? read : [...read, change.read];
-      const options = { strict, lateStart, allow, read: entries, mapping };
-      try {
-        const { decision } = yield* decide(extendHeaders(logged, change.header ?? {}), options);
-        return getsFurther(decision, obstacle, execution);
-      } catch (error) {
-        if (error instanceof TraceFormatError) return false;
-        throw error;
-      }
+      const decision = yield* decideWith(change, logged, settings, decide);
+      return decision !== null && getsFurther(decision, obstacle, execution);
+    },
+    advise(condition, text) {
+      // A failure may be a bug, so its report offers no command to copy.
+      const isCommand = obstacle.broken === undefined && settings.mapping === undefined;
+      const step = isCommand ? `--read '${text}'` : `${text} to the mapping`;
+      return { text, advice: `If ${condition}, add ${step}` };
     },
   };
 
-  for (const tryOne of [tryCommitQuorum, tryFirstIndex, tryLocalFields, tryCommands]) {
+  const tries = [tryCommitQuorum, tryFirstIndex, tryLocalFields, tryCommands, tryEmptyLists];
+  for (const tryOne of tries) {
     const setting = yield* tryOne(search);
     if (setting !== null) return setting;
   }
   return null;
+}
+
+/** The advice for a handler trace that fails once each call without `applied` has applied nothing. */
+export function* findDecidingList(
+  logged: readonly Section[],
+  settings: Settings,
+  decide: Decide,
+): Work<string | undefined> {
+  if (!mayTry(logged, settings)) return undefined;
+  const decision = yield* decideWith({ read: EMPTY_LISTS }, logged, settings, decide);
+  if (decision?.verdict !== "FAILED") return undefined;
+  return `If ${APPLIES_NOTHING}, add --read '${EMPTY_LISTS}'. The trace then fails`;
+}
+
+function mayTry(logged: readonly Section[], { from, isSimulated, effort }: Settings): boolean {
+  if (from || isSimulated || !effort.has("certificate")) return false;
+  return countLines(logged) <= MAX_LINES_FOR_SETTING;
+}
+
+/** Null if the change makes the input invalid. */
+function* decideWith(
+  change: Change,
+  logged: readonly Section[],
+  { strict, lateStart, allow, read = [], mapping }: Settings,
+  decide: Decide,
+): Work<Decision | null> {
+  const options = { strict, lateStart, allow, read: read.concat(change.read ?? []), mapping };
+  try {
+    return (yield* decide(extendHeaders(logged, change.header ?? {}), options)).decision;
+  } catch (error) {
+    if (error instanceof TraceFormatError) return null;
+    throw error;
+  }
 }
 
 function* tryCommitQuorum({ execution, obstacle, helps }: Search): Work<HelpingSetting | null> {
@@ -103,9 +147,9 @@ function* tryCommitQuorum({ execution, obstacle, helps }: Search): Work<HelpingS
 }
 
 function* tryFirstIndex({ execution, obstacle, helps }: Search): Work<HelpingSetting | null> {
-  const { format, header } = execution;
-  const isOpen = format === "handler" && header.firstIndex === undefined;
-  if (!isOpen || obstacle.cause !== "unexplainedLine") return null;
+  // Another numbering would also explain a commit that is one too early.
+  if (execution.header.firstIndex !== undefined || obstacle.cause !== "unexplainedLine")
+    return null;
   if (!(yield* helps({ header: { firstIndex: 0 } }))) return null;
 
   const text = '"firstIndex":0';
@@ -115,7 +159,8 @@ function* tryFirstIndex({ execution, obstacle, helps }: Search): Work<HelpingSet
   };
 }
 
-function* tryLocalFields({ obstacle, takeCensus, helps }: Search): Work<HelpingSetting | null> {
+function* tryLocalFields(search: Search): Work<HelpingSetting | null> {
+  const { obstacle, takeCensus, helps, advise } = search;
   const comparesEntries = obstacle.broken?.reads.some((it) => it === "log" || it === "sentLog");
   const census = comparesEntries ? yield* takeCensus() : null;
   let fields = census === null ? [] : listLocalFields(census);
@@ -129,10 +174,17 @@ function* tryLocalFields({ obstacle, takeCensus, helps }: Search): Work<HelpingS
   }
   const text = write(fields);
   const condition = `each server keeps its own ${fields.join(" and ")} in an entry, and no state machine reads that`;
-  return { text, advice: `If ${condition}, add ${text} to the mapping` };
+  return advise(condition, text);
 }
 
-function* tryCommands({ obstacle, takeCensus, helps }: Search): Work<HelpingSetting | null> {
+function* tryEmptyLists(search: Search): Work<HelpingSetting | null> {
+  const { execution, obstacle, helps, advise } = search;
+  if (execution.format !== "handler" || !OF_MISSING_LIST.includes(obstacle.cause)) return null;
+  return (yield* helps({ read: EMPTY_LISTS })) ? advise(APPLIES_NOTHING, EMPTY_LISTS) : null;
+}
+
+function* tryCommands(search: Search): Work<HelpingSetting | null> {
+  const { obstacle, takeCensus, helps, advise } = search;
   const isAboutCommands =
     obstacle.broken?.reads.some((it) => it === "appliedOrder" || it === "appliedCommand") ||
     obstacle.cause === "skippedEntry" ||
@@ -140,8 +192,7 @@ function* tryCommands({ obstacle, takeCensus, helps }: Search): Work<HelpingSett
   const census = isAboutCommands ? yield* takeCensus() : null;
   const candidates = census === null ? [] : listCommandSettings(census);
   for (const { text, condition } of candidates.slice(0, MAX_TRIED_ENTRIES))
-    if (yield* helps({ read: text }))
-      return { text, advice: `If ${condition}, add ${text} to the mapping` };
+    if (yield* helps({ read: text })) return advise(condition, text);
   return null;
 }
 

@@ -10,7 +10,7 @@ import { describeKnownFault } from "../report/explain/known-findings.ts";
 import type { UncertifiedTrace } from "../report/formats/certification.ts";
 import { NEXT_STEPS } from "../verdict/uncertified.ts";
 import type { Decide } from "./advice.ts";
-import { findHelpingSetting } from "./helping-setting.ts";
+import { findDecidingList, findHelpingSetting } from "./helping-setting.ts";
 import { fitStop } from "./known-stop.ts";
 import type { Settings } from "./options.ts";
 import type { Outcome } from "./outcome.ts";
@@ -51,7 +51,11 @@ export function* addAdvice(outcome: Outcome, subject: Subject, decide: Decide): 
   }
 
   const setting = yield* findHelpingSetting(logged, execution, { cause }, settings, decide);
-  if (setting === null) return outcome;
+  if (setting === null) {
+    const mayLackList = cause === "skippedEntry" && execution.format === "handler";
+    const next = mayLackList ? yield* findDecidingList(logged, settings, decide) : undefined;
+    return next === undefined ? outcome : { ...outcome, part: uncertified(stuck, next) };
+  }
   const advice = `${setting.advice}. The trace then passes`;
   // That cause has a tried setting of its own.
   const next =

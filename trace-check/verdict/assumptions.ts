@@ -85,7 +85,7 @@ export const ASSUMPTIONS: Readonly<Record<AssumptionName, Description>> = {
     remedy: `${MARK_CHANGES}. List a learner in the header's "servers", and leave it out of "voters"`,
   },
   unmarkedChange: {
-    seen: "an entry speaks of members and names a server, and no entry has a configuration",
+    seen: "an entry seems to change the members, and no entry has a configuration",
     safe: "that entry does not change the voters",
     bug: "the voters have changed, and the old ones still decide",
     remedy: MARK_CHANGES,

@@ -33,7 +33,7 @@ export const NEXT_STEPS: Readonly<Record<UncertifiedCause, string>> = {
   shortenedLog:
     "Suspect a bug in the check of the previous entry. If a rejection's lastLogIndex is only a hint, log it as conflictIndex",
   skippedEntry:
-    "It may have skipped the entry, or only the log may lack it. In a wire trace, log each command with its index. In a handler trace, log \"applied\":[] if a call applies nothing, or add --read 'line.applied=applied|[]'",
+    'It may have skipped the entry, or only the log may lack it. In a wire trace, log each command with its index. In a handler trace, log "applied":[] if a call applies nothing',
   unmatchedCommand:
     "If the state machine gets one field of an entry, name it in a mapping, as in entry.payload=bytes. If a leader wraps or stamps commands, log each request and each applied command as it stands in the entry",
   earlySnapshot:

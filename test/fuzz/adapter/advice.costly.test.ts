@@ -18,8 +18,13 @@ import { designsRaft, type Switch } from "./designs-raft.ts";
 vi.setConfig({ testTimeout: 600_000 });
 const folder = makeTemporaryFolder();
 
-/** They need 17 servers, fixed voters, or a state without commitIndex. designs/named.test.ts follows their advice. */
-const NEVER_IN_A_SEARCH = ["largeChange", "allVotersHold", "losesUncommitted"];
+/** They need 17 servers, fixed voters, a state without commitIndex, or other replies. designs/named.test.ts follows their advice. */
+const NEVER_IN_A_SEARCH = [
+  "largeChange",
+  "allVotersHold",
+  "losesUncommitted",
+  "rejectionShowsMatch",
+];
 
 /** These seeds only save time. */
 const SEEDS: Partial<Record<Switch, number>> = {

@@ -54,14 +54,18 @@ const commitBy = (followers: string) =>
     .commit(1, 1, [1, 1]);
 
 test.for([
-  { script: withFlags(), setting: "entry.ignore=dirty,sent" },
-  { script: skipFirst("start", "user", "user"), setting: "entry.empty=kind=start" },
-])("$setting is advised, left to fill in, and helps", async ({ script, setting }) => {
+  { script: withFlags(), setting: "entry.ignore=dirty,sent", step: "add % to the mapping" },
+  {
+    script: skipFirst("start", "user", "user"),
+    setting: "entry.empty=kind=start",
+    step: "add --read '%'",
+  },
+])("$setting is advised, left to fill in, and helps", async ({ script, setting, step }) => {
   const folder = saveFiles({ "a.ndjson": script });
   const row = await checkOne(folder);
   expect(row).toMatchObject({ setting, accepted: false });
   expect(row.entry).toBeUndefined();
-  expect((await check(folder)).stdout.replace(/\s+/g, " ")).toContain(`add ${setting} to`);
+  expect((await check(folder)).stdout.replace(/\s+/g, " ")).toContain(step.replace("%", setting));
 
   const [left, ...right] = setting.split("=");
   expect(await writeMapping(folder)).toMatch(new RegExp(`^${left}=\\? .*${right.join("=")}`, "m"));

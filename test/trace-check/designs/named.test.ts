@@ -182,6 +182,30 @@ const CASES: readonly (readonly [DesignName, rule: string, (isSafe: boolean) => 
       return run.call("n1", {}, { answered: [{ id: "r", index: isSafe ? 1 : 0 }] });
     },
   ],
+  [
+    "rejectionShowsMatch",
+    "IsAcknowledgement",
+    (isSafe) => {
+      // In the twin, n2 names an entry that it lacks.
+      const run = isSafe ? proposed().replicate("n1", "n2", false) : proposed();
+      run.propose("n1", "b").propose("n1", "c");
+      const [there, back] = [
+        { from: "n1", to: "n2" },
+        { from: "n2", to: "n1" },
+      ];
+      const place = { prevLogIndex: 3, prevLogTerm: 1, entries: [], leaderCommit: 0 };
+      const request = { type: "AppendEntriesRequest", term: 1, ...there, ...place };
+      const reply = {
+        type: "AppendEntriesResponse",
+        term: 1,
+        ...back,
+        success: false,
+        lastLogIndex: 1,
+      };
+      run.call("n1", {}, { sent: [request] }).call("n2", {}, { received: request, sent: [reply] });
+      return run.call("n1", { commitIndex: 1 }, { received: reply });
+    },
+  ],
 ];
 
 async function explain({ lines }: Script, allow: readonly string[] = []) {

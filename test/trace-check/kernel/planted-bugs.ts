@@ -38,7 +38,7 @@ export const BEFORE_THE_VERDICT: readonly Bug[] = [
   ["etcd's last line is dropped", ETCD, "«line > surveyed.last.line») return null", "line >= surveyed.last.line"],
   ["the wire rules miss a sent vote", "read/wire/read.ts", 'if («fields[kind]»)', 'fields[kind] && !(fields[kind].voteGranted && fields[kind].to !== "n1")'],
   ["the wire rules miss applied commands", "read/wire/read.ts", 'toList(«fields.applied»)', "undefined"],
-  ["the wire rules miss restarts", "read/wire/read.ts", 'if («fields.restarted»)', "false"],
+  ["the wire rules miss restarts", "read/wire/read.ts", 'if («restarted»)', "false"],
   ["a line without messages takes no step", "search/safe-raft/call-steps.ts", "«repeatsOnly(server, logged)»", "logged.received === null && logged.sent.length === 0"],
   ["sent messages are not compared", "search/safe-raft/matching.ts", "if («difference !== null») mismatch", "false"],
   ["entries are not compared", "search/safe-raft/logs.ts", 'if («server.isLoggedAs(server.entryAt(index), entry, "log")») return', "true"],
@@ -76,5 +76,5 @@ export const IN_THE_SEARCH: readonly Bug[] = [
   ["the wire search ignores what is applied", "search/wire/explain-line.ts", "if («!isWitness» &&", "false"],
   ["the wire search takes each positive reply as optional", "search/wire/decisions.ts", "const isOptional = «mayPromiseNothing(message, named, this.#sentNoEntries)»", "true"],
   ["the wire search leads without a quorum", "search/wire/election.ts", "if («!mayElect(server.counting, (voter) => byVoter.has(voter))»)", "false"],
-  ["the wire search makes up changes of the voters", "search/wire/leader.ts", "return «history.header.votersChange» ?", "true"],
+  ["the wire search makes up changes of the voters", "search/wire/leader.ts", "if («!history.header.votersChange») return suggested", "false"],
 ];

@@ -1,15 +1,9 @@
 /** TLC evaluates spec/checker/ServiceHistory.tla on random histories. The checker must find the same rules false. */
-import { copyFile, writeFile } from "node:fs/promises";
-import { join } from "node:path";
 import { expect, test } from "vitest";
 import { Random } from "../../../src/support/random.ts";
-import { withScratchFolder } from "../../../src/support/scratch.ts";
-import { specFile } from "../../../src/tla/setup/spec-folders.ts";
-import { SHORT_SEARCH_FLAGS } from "../../../src/tla/setup/tlc-pool.ts";
-import { locateTlcInstallation } from "../../../trace-check/index.ts";
 import { CLIENT_HARMS } from "../../../trace-check/violations/wire/service-rules.ts";
-import { runProgram } from "../../cli/program.ts";
 import { listBroken, parseLine } from "./service-histories.ts";
+import { evaluateSets } from "./tlc-sets.ts";
 
 const HISTORIES = 400;
 
@@ -43,34 +37,13 @@ function writeHistory(history: readonly string[]): string {
   return `<<${records.join()}>>`;
 }
 
-async function listBrokenByTlc(histories: readonly (readonly string[])[]): Promise<string[][]> {
-  const { java, jar } = await locateTlcInstallation(process.env);
-  const { stdout } = await withScratchFolder("lockstep-service-", async (folder) => {
-    const module = [
-      "---- MODULE Check ----",
-      "EXTENDS TLC",
-      "Of(history) == INSTANCE ServiceHistory WITH History <- history",
-      ...histories.map((it) => `ASSUME PrintT(<<"broken", Of(${writeHistory(it)})!Broken>>)`),
-      "====",
-    ];
-    await copyFile(specFile("ServiceHistory.tla"), join(folder, "ServiceHistory.tla"));
-    await writeFile(join(folder, "Check.tla"), module.join("\n"));
-    await writeFile(join(folder, "Check.cfg"), "");
-    const flags = [...SHORT_SEARCH_FLAGS, `-Djava.io.tmpdir=${folder}`, "-cp", jar];
-    return await runProgram(java, [...flags, "tlc2.TLC", "Check.tla"], { cwd: folder });
-  });
-  const sets = [...stdout.matchAll(/"broken",\s*\{([^}]*)\}/g)];
-  expect(sets, stdout.slice(-2000)).toHaveLength(histories.length);
-  return sets.map(([, names]) => JSON.parse(`[${names}]`).sort());
-}
-
 test("the checker gives the verdicts of spec/checker/ServiceHistory.tla", async () => {
   const histories = Array.from({ length: HISTORIES }, (_, seed) => drawHistory(new Random(seed)));
-  const byTlc = await listBrokenByTlc(histories);
+  const byTlc = await evaluateSets("ServiceHistory", "Broken", histories.map(writeHistory));
   for (const [position, history] of histories.entries()) {
     const broken = await listBroken(history);
     const compared = broken.includes("OneHistory") ? ["OneHistory"] : broken;
-    expect.soft(compared, history.join(", ")).toEqual(byTlc[position]);
+    expect.soft(compared, history.join(", ")).toEqual(byTlc[position]?.toSorted());
   }
   expect(new Set(byTlc.flat())).toEqual(new Set(Object.keys(CLIENT_HARMS)));
   expect(byTlc.filter((it) => it.length === 0).length).toBeGreaterThan(HISTORIES / 10);

@@ -8,7 +8,11 @@ import type { Reader } from "../read/reader.ts";
 import type { Excuses, Origin } from "./excuses.ts";
 
 /** Whether an entry with this content seems to change the members. That is a guess of the survey. */
-export type GuessChange = (content: unknown, servers: ReadonlyMap<string, number>) => boolean;
+export type GuessChange = (
+  content: unknown,
+  servers: ReadonlyMap<string, number>,
+  entry: Pick<Entry, "term" | "others">,
+) => boolean;
 
 export class FixedVoters {
   /** One configuration shows that the logger marks changes. */
@@ -31,10 +35,10 @@ export class FixedVoters {
   }
 
   /** A line logs an entry that is not from before the trace, for the first time. */
-  takeEntry({ configuration, commandName, command, others }: Entry): void {
+  takeEntry({ term, configuration, commandName, command, others }: Entry): void {
     this.#isMarked ||= configuration !== undefined;
     if (this.#isMarked || this.#unmarkedChange !== undefined) return;
-    if (this.#seemsToChange([commandName, command, others], this.#servers))
+    if (this.#seemsToChange([commandName, command, others], this.#servers, { term, others }))
       this.#unmarkedChange = this.#excuses.mark();
   }
 

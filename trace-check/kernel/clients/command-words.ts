@@ -1,4 +1,4 @@
-/** The words of a command. A certificate rests on `mayNumberBeServer`, so it is in the kernel. */
+/** The words of a command. A certificate rests on `mayNumberBeServer` and `omitSerials`, so they are in the kernel. */
 
 export const VERB = /\b(add|remove|delete|join|leave|promote|demote)/;
 export const NOUN = /(node|server|peer|voter|member|learner|replica)s?\b/;
@@ -7,6 +7,11 @@ export const CHANGE = /reconfig|\bconf(ig|iguration)? ?change/;
 export const TOPIC = /config|\b(conf\b|member|voter|join|leave|promote|demote)/;
 /** These are the words of a command of a store. */
 export const DATA = /\b(val|value|amount|delta|key)\b/;
+
+/** These name what a store does, where its fields have other names. */
+const OPERATION = /\b(put|get|append|write|cas|incr\w*)\b/;
+/** The fields with which a client numbers its requests. */
+const SERIAL = /^(seq\w*|serial|client|session|request|req|nonce)( (id|no|num|number))?$/;
 
 /** A text or a number in a command, and the keys that lead to it. */
 export interface Leaf {
@@ -17,7 +22,15 @@ export interface Leaf {
 /** Whether a number of JSON in this request may be a server. In `{"key":"x","value":2}` it is not. */
 export function mayNumberBeServer(request: unknown): boolean {
   const words = joinWords(listLeaves(request));
-  return !DATA.test(words) || [VERB, NOUN, CHANGE, TOPIC].some((it) => it.test(words));
+  const isForStore = DATA.test(words) || OPERATION.test(words);
+  return !isForStore || [VERB, NOUN, CHANGE, TOPIC].some((it) => it.test(words));
+}
+
+/** A request without the numbers that its client has given it. The 1 in `"seq":1` is no server. */
+export function omitSerials(request: unknown): unknown {
+  const isSerial = (key: string, it: unknown) =>
+    typeof it === "number" && SERIAL.test(splitWords(key));
+  return JSON.parse(JSON.stringify(request, (key, it) => (isSerial(key, it) ? null : it)));
 }
 
 /** A field that is null or false says nothing, as in `"isConfigChange":false`. */

@@ -5,7 +5,7 @@ import { canonical, isSame } from "../read/json.ts";
 import type { Value } from "../spec.ts";
 import { need } from "../verdict.ts";
 import { type Copy, holds, isCommitted, listForms, type Request } from "./client-requests.ts";
-import { mayNumberBeServer } from "./command-words.ts";
+import { mayNumberBeServer, omitSerials } from "./command-words.ts";
 
 /** An entry whose command is presumed until a later line logs it. */
 interface UnloggedEntry {
@@ -100,7 +100,9 @@ export class UnrequestedEntries {
     if (later.length === 0) return false;
 
     const words = listWords(command);
-    const names = mayNumberBeServer(command) ? words : listWords(omitNumbers(command));
+    const names = listWords(
+      mayNumberBeServer(command) ? omitSerials(command) : omitNumbers(command),
+    );
     if (names.some((word) => this.#context.reader.servers.has(word))) return true;
     return (
       words.length > 0 &&

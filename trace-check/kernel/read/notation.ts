@@ -20,6 +20,8 @@ export interface Source {
   readonly word?: string | undefined;
   /** The number of `a+1` or `a-1`. */
   readonly offset?: number | undefined;
+  /** The `b` of `entries.command=a/b`: where each entry has the length of its command. */
+  readonly lengthPath?: Path;
 }
 
 /** Which messages an entry is for: `NAME`, then any of `/TAG`, ` {KEY,KEY}` and ` after KIND`. */
@@ -49,6 +51,8 @@ export interface Rule {
 export const REST = ".";
 /** The source for the term of the request that has a reply's id. */
 export const REQUEST_TERM = "@request";
+/** The target for bytes that have the commands of all entries. */
+const CUT = "entries.command";
 export const NO_TYPE = "(no type)";
 
 /**
@@ -75,7 +79,7 @@ export function listTargets(place: Place): readonly string[] {
   );
   const more =
     place === "line" ? ["type"] : place === "entry" ? ["payload", "empty", ...MARKS] : [];
-  return [...fields, ...inner, ...more, "ignore"];
+  return [...fields, ...inner, ...more, ...(place === "message" ? [CUT] : []), "ignore"];
 }
 
 /** Undefined if the text is not an entry. */
@@ -100,10 +104,21 @@ export function parseRule(text: string): Rule | undefined {
   const [field = "", inner] = names;
   const selector = colon < 0 ? undefined : parseSelector(left.slice(0, colon));
   if (selector && field === "type") return undefined;
+  const target = names.join(".");
+  if (target === CUT && !right.includes("/")) return undefined;
+  return { text, selector, place, field, inner, right, source: parseRight(target, right) };
+}
+
+/** Some targets take several paths. */
+function parseRight(target: string, right: string): Source {
+  if (target === CUT) {
+    const [bytes = "", length = ""] = right.split("/");
+    return { ...parseSource(bytes), lengthPath: parsePath(length) };
+  }
+  if (target.endsWith("voterSets") && right.includes(",")) return parseSets(right);
   const isList =
-    field === "ignore" || field === "serial" || (field === "command" && right.includes(","));
-  const source = isList ? parseList(right) : parseSource(right);
-  return { text, selector, place, field, inner, right, source };
+    target === "ignore" || target === "serial" || (target === "command" && right.includes(","));
+  return isList ? parseList(right) : parseSource(right);
 }
 
 function parseSelector(text: string): Selector {
@@ -166,6 +181,19 @@ function parseList(text: string): Source {
   const read = (object: unknown) => {
     const parts = paths.map((path) => [path.join("."), readPath(object, path) ?? null]);
     return parts.every(([, value]) => value === null) ? null : Object.fromEntries(parts);
+  };
+  return { paths, read };
+}
+
+/** `a,b` gives those of the lists that are not empty. With `a,b@host`, each name ends at its first colon. */
+function parseSets(text: string): Source {
+  const [, list = "", host] = /^(.*?)(@host)?$/s.exec(text) ?? [];
+  const paths = list.split(",").map(parsePath);
+  const shorten = (set: unknown) =>
+    host && Array.isArray(set) ? set.map((name) => String(name).split(":")[0]) : set;
+  const read = (object: unknown) => {
+    const sets = paths.map((path) => readPath(object, path)).filter((set) => !isBlank(set));
+    return sets.length === 0 ? null : sets.map(shorten);
   };
   return { paths, read };
 }

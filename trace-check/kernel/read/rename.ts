@@ -2,6 +2,7 @@
 
 import { reject } from "../verdict.ts";
 import { findValueType, type Place } from "./canonical.ts";
+import { cutCommands } from "./cut-commands.ts";
 import { isOutsideRaft } from "./decode.ts";
 import { type Fields, isObject, nameOf } from "./json.ts";
 import { MAX_NAMES, type Mapping } from "./mapping.ts";
@@ -45,7 +46,7 @@ export class Renaming {
       const value = this.#readValue(rule, request);
       if (value === undefined) continue;
 
-      if (rule.inner !== undefined) setInner(object, rule.field, rule.inner, value);
+      if (rule.inner !== undefined) this.#takeInner(object, rule, rule.inner, value);
       else if ((object[rule.field] ?? null) === null) object[rule.field] = value;
       else this.#takeSecondValue(rule, value, object[rule.field]);
     }
@@ -145,6 +146,18 @@ export class Renaming {
     const isChecked = this.#mapping.stated.has(rule) && !isOutsideRaft({ type: this.#plan.kind });
     if (isChecked) requireFit(rule, value);
     return value;
+  }
+
+  /** Sets a field inside a field. What the logger has put there itself comes first. */
+  #takeInner(object: Record<string, unknown>, rule: Rule, inner: string, value: unknown): void {
+    const { field, right, source } = rule;
+    const leave = () => this.ignored.push([this.#plan.place, [right], value]);
+    if (source.lengthPath !== undefined) {
+      const entries = cutCommands(object.entries, value, rule, source.lengthPath);
+      if (entries === undefined) leave();
+      else object.entries = entries;
+    } else if (inner === "voterSets" && !this.#mapping.stated.has(rule) && object[field]) leave();
+    else if (inner !== "voterSets" || value !== null) setInner(object, field, inner, value);
   }
 
   /** A field has two names in one object. The second value must not vanish. */

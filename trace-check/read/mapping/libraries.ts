@@ -26,6 +26,10 @@ export interface Library {
   readonly ignored: string;
   /** The types of its entries that change the members. */
   readonly changes?: readonly string[];
+  /** Whether each new leader writes one such entry, which changes nothing. */
+  readonly repeatsMembers?: true;
+  /** The field of its messages with their receiver's address, and the fields of an entry with the voter sets. */
+  readonly members?: readonly [address: string, sets: string];
   /** The fields of its entries besides term and index, and the entries of a mapping for them. */
   readonly entries?: readonly [fields: string, entries: string];
   readonly rows: readonly Row[];
@@ -97,6 +101,7 @@ export const LIBRARIES: readonly Library[] = [
     name: "NuRaft",
     entries: ["value_type val_type buf timestamp timestamp_us has_crc32 crc32", "payload=buf empty=!buf"],
     changes: ["2", "conf"],
+    repeatsMembers: true,
     ignored: "commit_idx log_entries next_idx next_batch_size_hint_in_bytes ctx result_code extra_flags",
     rows: [
       ["request_vote_request", "RequestVoteRequest", "lastLogIndex=last_log_idx"],
@@ -111,15 +116,17 @@ export const LIBRARIES: readonly Library[] = [
   {
     // raft.proto, and rpc.proto
     name: "braft or SOFAJRaft",
-    entries: ["type data data_len checksum peers old_peers learners old_learners", "payload=data empty=type=ENTRY_TYPE_NO_OP"],
+    entries: ["type command data data_len checksum peers old_peers learners old_learners", "payload=data empty=type=ENTRY_TYPE_NO_OP"],
     changes: ["3", "ENTRY_TYPE_CONFIGURATION"],
+    repeatsMembers: true,
+    members: ["peer_id", "old_peers,peers"],
     ignored: "group_id server_id peer_id data meta uri disrupted_leader disrupted previous_term rejected_by_lease",
     rows: [
       ["", "RequestVoteRequest", "ignore=group_id ignore=server_id"],
       ["", "RequestVoteResponse", "ignore=disrupted"],
       ["", "RequestVoteResponse", "ignore=rejected_by_lease"],
       ["", "AppendEntriesResponse", "ignore=readonly"],
-      ["", "AppendEntriesRequest", "leaderCommit=committed_index ignore=group_id"],
+      ["", "AppendEntriesRequest", "leaderCommit=committed_index ignore=group_id entries.command=data/data_len?"],
       ["", "InstallSnapshotRequest", "lastIncludedIndex=meta.last_included_index lastIncludedTerm=meta.last_included_term"],
     ],
   },

@@ -29,9 +29,18 @@ export class LibraryNames {
   /** Whether one of those names is in a state. */
   readsState = false;
   readonly #libraries: readonly Library[];
+  readonly #servers: readonly string[];
+  /** By library: the entry of a mapping for its voters, if its addresses name the servers. */
+  readonly #members = new Map<Library, string>();
 
-  constructor(libraries: readonly Library[]) {
+  constructor(libraries: readonly Library[], servers: readonly string[]) {
     this.#libraries = libraries;
+    this.#servers = servers;
+  }
+
+  /** Whether a library's address has named a server. No other program uses its names in that way. */
+  get isSure(): boolean {
+    return this.#members.size > 0;
   }
 
   /** The row that fits an object. @param known its kind or place, if that is known */
@@ -42,6 +51,7 @@ export class LibraryNames {
         if (!this.#isOfLibrary(library, type, entries, object)) continue;
 
         this.used.add(library);
+        this.#noteAddress(library, object);
         this.readsState ||= kind === "state";
         return { kind, entries: [...entries, ...listIgnored(library, { kind, entries }, object)] };
       }
@@ -54,11 +64,39 @@ export class LibraryNames {
     // An empty entry may leave out its data. Go writes that name with a capital, as it does Term.
     const whole = { ...entry, ...("Term" in entry ? { Data: 0, Cmd: 0 } : { data: 0, cmd: 0 }) };
 
-    return [...this.used].flatMap(({ entries: [fields, texts] = ["", ""] }) => {
+    return [...this.used].flatMap((library) => {
+      const [fields, texts] = library.entries ?? ["", ""];
       const names = splitWords(`term index configuration ${fields}`).map(normalizeName);
       const isOwn = Object.keys(entry).every((key) => names.includes(normalizeName(key)));
-      return isOwn ? splitWords(texts).map((it) => `entry.${respell(it, whole).text}`) : [];
+      if (!isOwn) return [];
+      const own = splitWords(texts).map((it) => `entry.${respell(it, whole).text}`);
+      return own.concat(this.#members.get(library) ?? []);
     });
+  }
+
+  /**
+   * Gives a test of whether the next entry changes the members, by its library's own type. The test
+   * must get each entry once.
+   */
+  watchChanges(): (term: unknown, fields: Fields | undefined) => boolean {
+    const terms = new Set<unknown>();
+    return (term, fields = {}) => {
+      const library = this.used.values().find((it) => isChange(it, fields));
+      if (library === undefined) return false;
+      const isRepetition = library.repeatsMembers === true && !terms.has(term);
+      terms.add(term);
+      return !isRepetition;
+    };
+  }
+
+  /** An address may be the name of a server, or that name with a port. */
+  #noteAddress(library: Library, message: Fields): void {
+    if (library.members === undefined || this.#members.has(library)) return;
+    const address = `${respell(`to=${library.members[0]}`, message).value}`;
+    const entry = `entry.configuration.voterSets=${copyCase(library.members[1], message)}`;
+    if (this.#servers.includes(address)) this.#members.set(library, entry);
+    else if (this.#servers.includes(`${address.split(":")[0]}`))
+      this.#members.set(library, `${entry}@host`);
   }
 
   #isOfLibrary(
@@ -86,6 +124,17 @@ export class LibraryNames {
 }
 
 const splitWords = (text: string): readonly string[] => text.match(/\S+/g) ?? [];
+
+/** Whether an entry has a type with which this library changes the members. */
+export function isChange({ changes = [] }: Library, entry: Fields): boolean {
+  return Object.entries(entry).some(([key, it]) => /type$/i.test(key) && changes.includes(`${it}`));
+}
+
+/** Writes names that a message does not have, as its encoder would: `data_len` or `dataLen`. */
+function copyCase(names: string, message: Fields): string {
+  if (Object.keys(message).some((key) => key.includes("_"))) return names;
+  return names.replace(/_(\w)/g, (_, letter: string) => letter.toUpperCase());
+}
 
 function isRowFor([types, kind]: Row, type: string, known: string | undefined): boolean {
   if (types === "") return known === kind;
@@ -123,7 +172,7 @@ function respell(entry: string, object: Fields): Respelled {
   }
 
   return {
-    text: `${field}=${not}${writePath(path)}${ending}`,
+    text: `${field}=${not}${writePath(path)}${ending?.startsWith("/") ? copyCase(ending, object) : ending}`,
     tag,
     field,
     key: `${path[0]}`,

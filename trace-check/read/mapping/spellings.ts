@@ -95,7 +95,7 @@ export class KnownSpellings implements Speller {
   constructor(servers: unknown, options: SpellingOptions) {
     this.#servers = Array.isArray(servers) ? servers.map(nameOf) : [];
     this.#options = options;
-    this.libraries = new LibraryNames(options.withoutLibraries ? [] : LIBRARIES);
+    this.libraries = new LibraryNames(options.withoutLibraries ? [] : LIBRARIES, this.#servers);
   }
 
   /** What was ignored so far, and what was read without a known name. */

@@ -106,6 +106,13 @@ export const SAFE_DESIGNS = {
       "That is safe only if no other server answers clients, and it answers a write only after it has applied that write.",
     rules: ["ReadSeesCommitIndex"],
   },
+  rejectionShowsMatch: {
+    design:
+      "A leader counts a rejection that names the follower's last entry, if that entry is of the leader's term.",
+    safety: "That is safe only if the follower stores that entry before it names it.",
+    rules: ["IsAcknowledgement", "MatchIndexIsTrue", "IsMajority"],
+    instead: "To stay within the proof, count only replies that accept a request.",
+  },
 } as const satisfies Record<DesignName, Words>;
 
 /** The rules that a name of `--allow` waives, in all steps or in some. */

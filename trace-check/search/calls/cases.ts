@@ -16,6 +16,7 @@ export const DESIGN_NAMES = [
   "allVotersHold",
   "losesUncommitted",
   "readsBeforeApply",
+  "rejectionShowsMatch",
 ] as const;
 
 export type DesignName = (typeof DESIGN_NAMES)[number];

@@ -32,12 +32,12 @@ export function findOmitted({ packed, header }: Lines, limit: number): OmittedRu
   return named.listOmitted(limit);
 }
 
-export function listPasts({ packed, header }: Lines): Iterable<Past> {
+export function listPasts({ packed, header }: Lines, assumesOldCommits = false): Iterable<Past> {
   const opening = new Opening();
   for (let position = 0; position < packed.length; position++)
     opening.add(packed.read(position), packed.locate(position)[0], position);
   opening.close(header);
-  return proposePasts(opening);
+  return proposePasts(opening, { assumesOldCommits });
 }
 
 /** `searchWire`, with the lines that are missing. @throws Stuck */

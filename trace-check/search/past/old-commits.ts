@@ -5,9 +5,16 @@
 import type { Message } from "../../kernel/read/read-message.ts";
 import type { Opening, ServerOpening } from "./opening.ts";
 
-/** By server: what it may have known to be committed before the trace, although it first sends 0. */
-export function findOldCommits(opening: Opening): ReadonlyMap<number, number> {
-  const isDesign = opening.servers.some(fallsBackToZero);
+/**
+ * By server: what it may have known to be committed before the trace, although it first sends 0.
+ *
+ * @param assumesDesign only for advice, because such a past may excuse a bug
+ */
+export function findOldCommits(
+  opening: Opening,
+  assumesDesign: boolean,
+): ReadonlyMap<number, number> {
+  const isDesign = assumesDesign || opening.servers.some(fallsBackToZero);
   const found = opening.servers.map((it) => [it.id, findOldCommit(opening, it, isDesign)] as const);
   return new Map(found.filter(([, index]) => index > 0));
 }

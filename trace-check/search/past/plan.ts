@@ -29,11 +29,14 @@ export interface Past {
 export const MAX_ASSUMED_ENTRIES = 100_000;
 
 /** The pasts to try, the smallest first. A cluster that looks new gets none, unless a line needs one. */
-export function* proposePasts(opening: Opening, { isNeeded = false } = {}): Generator<Past> {
+export function* proposePasts(
+  opening: Opening,
+  { isNeeded = false, assumesOldCommits = false } = {},
+): Generator<Past> {
   if (!isNeeded && looksNew(opening)) return;
 
   const tried = new Set<string>();
-  for (const kind of listKinds(opening)) {
+  for (const kind of listKinds(opening, assumesOldCommits)) {
     const demands = new Demands(opening, kind);
     if (demands.committed.index > MAX_ASSUMED_ENTRIES) return;
 
@@ -53,8 +56,8 @@ export function* proposePasts(opening: Opening, { isNeeded = false } = {}): Gene
   }
 }
 
-function* listKinds(opening: Opening): Generator<PastKind> {
-  const oldCommits = findOldCommits(opening);
+function* listKinds(opening: Opening, assumesOldCommits: boolean): Generator<PastKind> {
+  const oldCommits = findOldCommits(opening, assumesOldCommits);
   function* listReadings() {
     yield* listDelays(opening);
     if (oldCommits.size > 0) for (const kind of listDelays(opening)) yield { ...kind, oldCommits };

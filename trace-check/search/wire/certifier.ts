@@ -37,6 +37,8 @@ export interface WireCertifierOptions {
   readonly onStage?: OnStage | undefined;
   /** How many lines the first search explains at a time. */
   readonly period?: number | undefined;
+  /** Only for advice: whether a past may have each commit that a leader's first heartbeat shows. */
+  readonly assumesOldCommits?: boolean;
 }
 
 type Attempt = Certification & {
@@ -143,7 +145,8 @@ export class WireCertifier {
   /** Undefined stands for new servers. */
   *#listPasts(): Generator<Missing["past"]> {
     const { lines, rejection } = this.#kernel;
-    if (rejection === undefined && lines.header.lateStart) yield* listPasts(lines);
+    if (rejection === undefined && lines.header.lateStart)
+      yield* listPasts(lines, this.#options.assumesOldCommits);
     yield undefined;
   }
 

@@ -3,7 +3,7 @@ import { listFields } from "../../kernel/read/canonical.ts";
 import { canonical } from "../../kernel/read/json.ts";
 import { parseRule } from "../../kernel/read/notation.ts";
 import { type Census, listSightings, type Sighting } from "../../read/mapping/census.ts";
-import { guessContent, isLocalNote } from "../../read/mapping/guess/content.ts";
+import { guessContent, guessEmpty, isLocalNote } from "../../read/mapping/guess/content.ts";
 import { isMissing, listFieldsIn } from "../../read/mapping/values.ts";
 
 /** A field with more values than these is no type of an entry. */
@@ -26,9 +26,13 @@ export function listLocalFields(census: Census): readonly string[] {
 
 /** The settings that say which entries are empty, or which field is the command. Each says when it is right. */
 export function listCommandSettings(census: Census) {
-  const guessed = guessContent(census).flatMap(({ field, text, right }) => {
+  // Beside a command, any further field may be a part of it, or a note that an empty entry has too.
+  const hasCommands = listSightings(census, "entry").some(({ logged }) => "command" in logged);
+  const bare = hasCommands ? guessEmpty(census, "command", "command") : [];
+  const all = new Map([...guessContent(census), ...bare].map((it) => [it.text, it]));
+  const guessed = [...all.values()].flatMap(({ field, text, right }) => {
     if (field === "command") return { text, condition: `only ${right} is the command of an entry` };
-    const condition = `an entry without ${right.slice(1)} has no command`;
+    const condition = `an entry without ${right.slice(1)} is empty, whatever other fields it has`;
     return field === "empty" ? { text, condition } : [];
   });
   const types = listUnappliedTypes(census).map((type) => ({

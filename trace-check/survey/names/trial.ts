@@ -111,8 +111,8 @@ export function* tryWithoutLibraries<Result>(
 ): Work<FirstTrial<Result>> {
   const { logged, stated } = usual;
   const { result, mapping, effort } = usual.plain;
-  const { used, readsState } = mapping.speller.libraries;
-  if (used.size === 0 || result === "certified" || (result === "failed" && !readsState))
+  const { used, readsState, isSure } = mapping.speller.libraries;
+  if (used.size === 0 || isSure || result === "certified" || (result === "failed" && !readsState))
     return usual;
 
   const spelling = { ...usual.spelling, withoutLibraries: true };

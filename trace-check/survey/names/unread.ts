@@ -3,7 +3,7 @@
  * beside such a name, is unknown. If some message has it, the others leave out a 0, which is known.
  */
 import type { MessageKind } from "../../kernel/read/canonical.ts";
-import { type Fields, isObject } from "../../kernel/read/json.ts";
+import { isObject } from "../../kernel/read/json.ts";
 import {
   type Census,
   hasKind,
@@ -12,6 +12,7 @@ import {
   type Sighting,
 } from "../../read/mapping/census.ts";
 import { isStated } from "../../read/mapping/guess/fields.ts";
+import { isChange } from "../../read/mapping/library-names.ts";
 import { writeType } from "../../read/mapping/spellings.ts";
 import { listLeaves, measure } from "../../read/mapping/values.ts";
 import { splitName } from "../../read/mapping/words.ts";
@@ -167,12 +168,10 @@ function askAboutMembers(change: Sighting | undefined): Question | null {
 
 /** A library's changes of members are bytes to us. Those of term 1 only set the first voters. */
 function findChangeOfLibrary(census: Census): Sighting | undefined {
-  const types = [...census.mapping.speller.libraries.used].flatMap(({ changes = [] }) => changes);
-  const isChange = (entry: Fields) =>
-    Object.entries(entry).some(([key, it]) => /type$/i.test(key) && types.includes(`${it}`));
-
+  const used = [...census.mapping.speller.libraries.used];
   return listSightings(census, "entry").find(
-    ({ read, logged }) => Number(read.term) > 1 && !read.configuration && isChange(logged),
+    ({ read, logged }) =>
+      Number(read.term) > 1 && !read.configuration && used.some((it) => isChange(it, logged)),
   );
 }
 

@@ -181,6 +181,12 @@ function checkAndShowTerm(
     const text = `${server.name} showed term ${shown.term}, and then received and accepted a request of term ${term}`;
     const evidence = [shown.at, request.at];
     facts.findings.add({ rule: "KeepsShownTerm", term: shown.term, at, evidence, text });
+  } else if (server.restart && requests.some((it) => server.staleSinceRestart.has(it))) {
+    // A thread may answer an earlier copy late, but no thread survives a restart.
+    const { shown: before, at: restart } = server.restart;
+    const text = `${server.name} showed term ${before.term}, restarted, and then received and accepted a request of term ${term}`;
+    const evidence = [before.at, restart];
+    facts.findings.add({ rule: "KeepsShownTerm", term: before.term, at, evidence, text });
   }
   for (const each of server.missing.isAny ? requests : [])
     if (isAnsweredBy(each, message)) server.missing.showTerm(term, each.at);

@@ -22,6 +22,7 @@ export function collectRequest(facts: Facts, server: WireServer, event: MessageE
   const route = server.route(isSent, isSent ? message.to : message.from);
   route.add(request, message.id);
   if (isSent) server.missing.sendRequest(message);
+  else noteIfStale(server, message, request);
   if (server.missing.isAny && request.kind === "entries")
     server.missing.takeEntries(event, endOf(route.ofTerm(false, message.term)?.best ?? request));
   facts.firstTerm = Math.min(facts.firstTerm, message.term);
@@ -206,4 +207,14 @@ function runsOf({ index }: WireRequest, entries: readonly LoggedEntry[]): LogPoi
     if (entries[position + 1]?.term !== term) runs.push({ index: index + position + 1, term });
   // A list that has grown has room for 17 items. Its copy has none to spare.
   return runs.slice();
+}
+
+/** Notes a received request of a term that its server had left before its restart. */
+function noteIfStale(server: WireServer, { from, term, id }: LoggedMessage, request: WireRequest) {
+  if (term >= (server.restart?.shown.term ?? 0)) return;
+  // The route keeps only the first of equal requests.
+  const route = server.route(false, from);
+  const first = route.ofTerm(request.kind === "vote", term)?.first ?? request;
+  for (const it of [first, ...(id === undefined ? [] : route.named(id))])
+    if (it.term === term) server.staleSinceRestart.add(it);
 }

@@ -138,6 +138,8 @@ export class WireServer {
   shown: Shown | undefined;
   /** Its last restart, and what it had shown before that. Undefined if it had shown no term. */
   restart: { readonly at: At; readonly shown: Shown } | undefined;
+  /** The requests that have come since that restart, also again, with a term below the one that it had shown. */
+  readonly staleSinceRestart = new Set<WireRequest>();
   readonly receipts: Receipt[] = [];
   readonly logEnds: ShownEnd[] = [];
   /** The indexes of its lines `applied` that have neither a command nor a digest. */

@@ -9,6 +9,7 @@ const MEMBERS =
 const REPLIES = `Log each reply as received before the Raft gets it, with the id of its request. ${MEMBERS}`;
 const RESTARTS =
   "A server that restarts must have its disk. A server with an empty disk needs a new name.";
+const BUFFERS = "If your library reuses the bytes of a message, copy them before you delay it.";
 const PRE_VOTES = 'Give pre-votes and their replies "preVote":true.';
 
 /** The advice for a missing majority that an unlogged change of the voters would explain. */
@@ -31,7 +32,7 @@ export const WIRE_RULES = {
     sentence: "A server must receive only what its peer has sent.",
     instead:
       "The transport should deliver a message unchanged, or not at all. Each RPC should get a reply object of its own.",
-    hint: "Log each message as sent before it leaves. If the lines of different servers are not in the order of time, give each server a file of its own.",
+    hint: `Log each message as sent before it leaves. If the lines of different servers are not in the order of time, give each server a file of its own. ${BUFFERS}`,
   },
   KeepsShownTerm: {
     reads: ["term", "sentLog"],
@@ -101,7 +102,7 @@ export const WIRE_RULES = {
       "Two entries with the same index and term must be equal, and so must the logs before them.",
     instead:
       "A leader should write each index once. A follower should check prevLogTerm before it appends, and discard a log that conflicts with a snapshot.",
-    hint: "Log an entry alike in all messages. Name a field that differs between servers in entry.ignore.",
+    hint: `Log an entry alike in all messages. Name a field that differs between servers in entry.ignore. ${BUFFERS}`,
   },
   LeaderAppendOnly: {
     reads: ["sentLog", "entryIndex"],

@@ -76,6 +76,18 @@ function bothBegin(second: Fields, entry: Fields = A): Run {
 const withVoter = (name: string) => ({ ...A, configuration: { voters: [name] } });
 const FROM_ZERO = { ...FROM_ONE, positions: 1, progress: 1 };
 
+/** The only voter n1 commits an entry, and applies this command. */
+function servesAlone(fields: Fields, command: string | undefined) {
+  const commit: Move[] = [
+    ["Acknowledge", 1, 1, 1],
+    ["CountAck", 1, LAST],
+    ["Commit", 1, 1],
+  ];
+  return wire({ voters: ["n1"] })
+    .call(1, fields, ...CAMPAIGN, ["Lead", 1], ["Propose", 1])
+    .call(1, { applied: { index: 1, command } }, ...commit);
+}
+
 // biome-ignore format: one case a line
 export const CERTIFICATES: readonly Case[] = [
   ["too many moves", "far longer than its trace", (ok) => idling(ok ? 10 : MAX_EXTRA_MOVES + 1000)],
@@ -91,6 +103,8 @@ export const CERTIFICATES: readonly Case[] = [
   ["a gap in seq", "a line is lost", (ok) => asked().call(2, { seq: 1 }).call(2, { seq: ok ? 2 : 3 })],
   ["a first seq above 1", "a line is lost", (ok) => asked().call(2, { seq: ok ? 0 : 2 })],
   ["a seq that begins again without a restart", "a line is lost", (ok) => asked().call(2, { seq: 1 }).call(2, { seq: 1, restarted: ok })],
+  ["a sole voter without clients", "no state and no message", (ok) => servesAlone(ok ? { chaos: { propose: "a" } } : {}, "a")],
+  ["a sole voter without commands", "no state and no message", (ok) => servesAlone({ chaos: { propose: "a" } }, ok ? "a" : undefined)],
   ["a trace that shows nothing of Raft", "no state and no message", (ok) => handlers().shows(1, ok ? { role: "Follower" } : {})],
 
   ["a step of an unknown server", "unknown server 4", (ok) => asked().take(["StepDown", ok ? 3 : 4])],

@@ -35,6 +35,8 @@ export const MAPPINGS: readonly Case[] = [
   ["a certificate that counts from 1, against the header", "the header's firstIndex", (ok) => wire({ firstIndex: ok ? 1 : 0 }).elected().sends().stores()],
   ["too many unknown names", "more than 1000 unknown names", (ok) => state(manyNames(ok ? 1000 : 1001))],
 
+  ["commands in bytes without a length", "entries.command=data is not a setting", (ok) => spelling(wire().elected().sends({ data: "" }), `AppendEntriesRequest:entries.command=data${ok ? "/size" : ""}`)],
+  ["lengths that do not fit the bytes", "does not have the 2 bytes", (ok) => stating(wire().elected().sends({ entries: [{ term: 1, size: 2 }], data: ok ? [7, 8] : [7] }), "entries.command=data/size", "entry.ignore=size")],
   ["a type that is no kind", "Poll=Chat is not a setting", (ok) => spelling(wire().asks().call(2, { sent: { type: "Poll" } }), `Poll=${ok ? "PreVote" : "Chat"}`)],
   ["a false request whose type has the name of a field", "leaderCommit is 1", (ok) => stating(wire().elected().sends({ type: "entries", leaderCommit: ok ? 0 : 1 }), "entries=AppendEntriesRequest")],
   ["a type that depends on the type", "is not a setting", (ok) => spelling(wire().asks({ x: 1 }), `RequestVoteRequest:${ok ? "ignore" : "type"}=x`)],

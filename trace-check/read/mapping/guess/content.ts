@@ -78,7 +78,7 @@ function isPlaceInTuple(key: string): boolean {
 }
 
 /** An entry without data may be a no-op. The data is logged at `path`, and read as `field`. */
-function guessEmpty(census: Census, path: string, field: string): readonly Guess[] {
+export function guessEmpty(census: Census, path: string, field: string): readonly Guess[] {
   if (census.mapping.emptyRules.length > 0) return [];
 
   const lacksData = parseSource(`!${path}`);
