@@ -13,7 +13,7 @@ import type { Ignored } from "./interpreter.ts";
 import { countValues, list } from "./json.ts";
 import { Mapping } from "./mapping.ts";
 import { PackedLines } from "./packed-lines.ts";
-import { readRefusal } from "./read-chaos.ts";
+import { readRejectedId } from "./read-chaos.ts";
 import { type Line, readLine } from "./read-line.ts";
 import { isReply } from "./read-message.ts";
 import { Reader } from "./reader.ts";
@@ -96,7 +96,7 @@ export class Lines {
     const { chaos } = parsed.value as DecodedWireLine;
     if (chaos === undefined) return;
     this.hasChaos = true;
-    this.packed.refused.add(readRefusal(chaos));
+    this.packed.refused.add(readRejectedId(chaos));
   }
 
   /** Takes and reads the line at a position. */

@@ -19,7 +19,7 @@ export function readPlannedChange(chaos: unknown, reader: Reader): PlannedChange
 }
 
 /** The id of the request that this line reports as rejected, if it does. */
-export function readRefusal(chaos: unknown): unknown {
+export function readRejectedId(chaos: unknown): unknown {
   return isObject(chaos) ? chaos.refused : undefined;
 }
 
