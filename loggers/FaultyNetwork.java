@@ -662,6 +662,7 @@ public final class FaultyNetwork implements AutoCloseable {
     /** The four fields of the next step. Null if the run has ended. */
     synchronized String[] next() {
       Arrays.fill(unanswered, 0);
+      for (int link = 0; link < turns.length(); link++) turns.set(link, 0);
       String[] step = ask("next");
       starting = step != null && step[0].equals("start") ? Integer.parseInt(step[1]) : -1;
       if (starting >= 0) writes[starting] = 0;

@@ -181,7 +181,7 @@ export class ChaosRun {
     for (;;) {
       const [word = "end", place, command = "", member] = this._ask("next", [], 4);
       if (word === "end") return;
-      this.#counts.receipts = [];
+      [this.#counts.receipts, this.#counts.turns] = [[], []];
       this._steps++;
       if (word === "start") this.#start(Number(place));
       yield { kind: toKind(word), server: nameAt(place), command, member: nameAt(member) };
@@ -370,7 +370,7 @@ export class ChaosRun {
     const size = this.servers.length;
     const link = this.#find(sender) * size + this.#find(receiver);
     this.#use("network");
-    const first = 1 + 3 * size + 6 * link + 2 * (this.#count("turns", link, 1) % 3);
+    const first = 1 + 3 * size + 6 * link + 2 * ((this.#count("turns", link, 1) - 1) % 3);
     const delays = this.#state.slice(first, first + 2).filter((delay) => delay !== "-1");
     const isNeverLate = this.#isOrdered && kind === "calls";
     return delays.map((delay) => this.#read(0) + (isNeverLate ? 0 : Number(delay)));

@@ -463,6 +463,7 @@ class Run {
     Texts reply = state_->ask("next", "", 4);
     if (reply[0].empty() || reply[0] == "end") return std::nullopt;
     for (auto& server : state_->servers) server.unanswered = 0;
+    state_->turns.clear();
     for (auto& call : state_->open_calls) call->waits_left -= reply[0] == "wait";
     if (reply[0] == "start") state_->note_start(std::stoul(reply[1]));
     auto name = [&](const std::string& place) { return place.empty() ? "" : servers[std::stoul(place)]; };

@@ -165,6 +165,7 @@ class ChaosRun:
                 if kind == "end":
                     return
                 self._receipts.clear()
+                self._turns.clear()
                 self._steps += 1
                 if kind == "start":
                     self._start(int(server))
@@ -370,8 +371,8 @@ class ChaosRun:
         """When each copy of the link's next message is due."""
         link = self._find(sender) * len(self.servers) + self._find(receiver)
         self._use("network")
-        self._turns[link] += 1
         first = 1 + 3 * len(self.servers) + 6 * link + 2 * (self._turns[link] % 3)
+        self._turns[link] += 1
         delays = [int(delay) for delay in self._state[first : first + 2] if delay != "-1"]
         return [self._read(0) + (0 if self._is_ordered and kind == "calls" else delay) for delay in delays]
 

@@ -360,6 +360,7 @@ impl<Name: Clone + Display> ChaosRun<Name> {
         let mut state = lock(&self.shared.state);
         let reply = self.shared.ask(&mut state, "next", "", 4)?;
         state.servers.iter_mut().for_each(|server| server.unanswered = 0);
+        state.turns.fill(0);
         let (kind, command) = (reply[0].as_str(), reply[2].clone());
         state.command = command.clone();
         let name = |field: usize| self.servers[parse::<usize>(&reply[field])].clone();

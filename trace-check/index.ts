@@ -8,7 +8,7 @@
 
 export * from "./browser.ts";
 export { WRONG_VALUE, type WrongValue } from "./diagnosis/wrong-value.ts";
-export { findValueType, type MessageKind } from "./kernel/read/canonical.ts";
+export { findValueType, type MessageKind, PLACES } from "./kernel/read/canonical.ts";
 export { decodeMembers } from "./kernel/read/decode.ts";
 export { Interpreter } from "./kernel/read/interpreter.ts";
 export { filterMet, requireRule } from "./kernel/read/mapping.ts";
@@ -31,7 +31,14 @@ export { writeType } from "./read/mapping/spellings.ts";
 export { listFieldsIn } from "./read/mapping/values.ts";
 export { writeSection } from "./read/mapping/write.ts";
 export { Receipts } from "./read/steps/receipts.ts";
-export type { RequestKind, StallName } from "./read/wire/observed.ts";
+export {
+  type ChangeKind,
+  LACKS,
+  type ObligationName,
+  type RequestKind,
+  STALLS,
+  type StallName,
+} from "./read/wire/observed.ts";
 export { diagnose } from "./report/explain/diagnose.ts";
 export { minimise } from "./report/explain/minimise.ts";
 export type { KnownDesign } from "./report/explain/safe-designs.ts";

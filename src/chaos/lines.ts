@@ -1,7 +1,7 @@
 /** Answers the lines that are about one run. loggers/chaos-protocol.md describes each. */
 import { shouldDropRejection } from "./plan/elections.ts";
 import type { Server } from "./plan/server.ts";
-import { ADVICE_ON_REAL_WORK, describeStep, MISTAKE, type Run } from "./run.ts";
+import type { Run } from "./run.ts";
 import { ClientMistake } from "./settings.ts";
 
 /** Gives the fields before the state. */
@@ -18,7 +18,7 @@ export const QUESTIONS: Readonly<Record<string, Question>> = {
   reject: (run, [server]) =>
     Number(!shouldDropRejection(run.plan.cluster, findServer(run, server))),
   write: (run, [server, mayFail, mayWait]) =>
-    run.plan.disks.decide(findServer(run, server), mayFail === "1", mayWait === "1"),
+    run.plan.decideWrite(findServer(run, server), { fail: mayFail === "1", wait: mayWait === "1" }),
   crash(run, [server]) {
     run.plan.cluster.crash(findServer(run, server));
     return 1;
@@ -30,13 +30,13 @@ export const QUESTIONS: Readonly<Record<string, Question>> = {
 const DOUBTS = new Map<string | undefined, string>([
   [
     "timer",
-    "has set a real timer in virtual time. Call setTimeout by its name when you need it, and keep no copy from before the test. Or leave out the option virtual.",
+    "It has set a real timer. Call setTimeout by its name when you need it, and keep no copy from before the test",
   ],
   [
     "clock",
-    "has used the machine's clock in virtual time. Call time.time or time.monotonic by its name, and wait with asyncio.sleep. Or leave out the option virtual.",
+    "It has used the machine's clock. Call time.time or time.monotonic by its name, and wait with asyncio.sleep",
   ],
-  ["older", `has written to a socket or a worker from before the test. ${ADVICE_ON_REAL_WORK}`],
+  ["older", "It has written to a socket or a worker from before the test"],
 ]);
 
 /** None has a reply. */
@@ -46,21 +46,21 @@ export const NOTICES: Readonly<Record<string, Notice>> = {
     if (run.recording) run.recording.time = Number(milliseconds);
   },
   answered: (run, fields) => run.answer(fields.join("\t")),
-  error: (run, fields) => run.fail(`had an error:\n${readError(fields)}`),
+  error: (run, fields) => run.noteError(readError(fields), run.servers[Number(fields[1] || -1)]),
   real(run, [what, ...fields]) {
-    const where = readError(fields);
+    const details = readError(fields);
     const doubt = DOUBTS.get(what);
-    if (doubt === undefined)
-      run.fail(`${MISTAKE} It uses ${what}. ${ADVICE_ON_REAL_WORK}\n${where}`);
-    else run.doubt ??= `${doubt}\n${where}`;
+    if (doubt === undefined) run.fail({ name: "TimeIsVirtual", text: `It uses ${what}`, details });
+    else run.doubt ??= { text: `The run has made no progress. ${doubt}`, details };
   },
   blocked(run) {
-    const where =
-      run.step === undefined ? "outside a step" : `in the step "${describeStep(run.step)}"`;
-    run.fail(`was blocked ${where}, while its virtual time went on.`);
+    run.fail({
+      name: "StepEnds",
+      text: `The run was blocked ${run.place}, while its virtual time went on`,
+    });
   },
   used(run, [part]) {
-    run.plan.usesNetwork ||= part === "network";
+    run.usesNetwork ||= part === "network";
     run.usesStorage ||= part === "storage";
   },
 };
@@ -92,7 +92,7 @@ export function orFail<Result>(run: Run, action: () => Result): Result | undefin
     return action();
   } catch (error) {
     if (!(error instanceof ClientMistake)) throw error;
-    run.fail(`${MISTAKE} ${error.message}`);
+    run.fail({ name: "CallsAreRight", text: error.message.replace(/\.$/, "") });
     return undefined;
   }
 }

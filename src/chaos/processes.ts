@@ -26,7 +26,7 @@ export class Processes {
     if (!this.#listener.listening) await once(this.#listener.listen(0, "127.0.0.1"), "listening");
     const key = randomUUID();
     this.#seats.set(server, { run, server, starts: server.starts, key });
-    server.awaitedSince = process.uptime();
+    server.awaitedSince = { seconds: process.uptime(), waits: run.plan.cluster.now };
     return `${(this.#listener.address() as AddressInfo).port}:${key}`;
   }
 
@@ -89,5 +89,5 @@ function take(socket: Socket, run: Run, word: string, fields: readonly string[])
 
 function noteExit({ run, server }: Seat): void {
   if (!server.runs || server.hasCrashed || server.isUnplugged) return;
-  run.fail(`had an error: the process of ${server.name} ended before its step "stop".`);
+  run.noteError('The process has ended before its step "stop"', server);
 }

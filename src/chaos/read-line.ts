@@ -28,8 +28,9 @@ export interface Events {
   readonly isRestart: boolean;
   readonly sent: readonly Message[];
   readonly received: readonly Message[];
-  /** The indexes of the applied commands. */
-  readonly applied: readonly number[];
+  readonly applied: readonly { readonly index: number; readonly command: unknown }[];
+  /** What has become durable. */
+  readonly stored?: unknown;
 }
 
 const NO_EVENTS: Events = { isRestart: false, sent: [], received: [], applied: [] };
@@ -52,7 +53,11 @@ export class LineReader {
         isRestart: line.restarted === true,
         sent: listObjects(line.sent).map((it) => readMessage(it, it.to)),
         received: listObjects(line.received).map((it) => readMessage(it, it.from)),
-        applied: listObjects(line.applied).map(({ index }) => toNumber(index)),
+        applied: listObjects(line.applied).map(({ index, command }) => ({
+          index: toNumber(index),
+          command,
+        })),
+        stored: line.stored,
       };
     } catch (error) {
       if (error instanceof Rejection || error instanceof FormatError) return NO_EVENTS;
@@ -74,6 +79,10 @@ function readMessage(fields: Fields, peer: unknown): Message {
     entries: kind === "entries" ? listObjects(fields.entries).map(readEntry) : [],
     commit: toNumber(fields.leaderCommit),
     isRejection: kind === "reply" && fields.success === false,
+    ...(kind === "snapshot" && {
+      members: fields.configuration ? readMembers(fields.configuration) : undefined,
+      isLastChunk: fields.done !== false,
+    }),
   };
 }
 

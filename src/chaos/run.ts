@@ -1,24 +1,36 @@
 /** One run: it gives the client's lines to the plan, and writes them into the trace. */
-import type { RequestKind } from "../../trace-check/index.ts";
+import { counted } from "../support/counted.ts";
 import { isObject } from "../support/unknown.ts";
-import { Crossings } from "./crossings.ts";
+import { Crossings } from "./obligations/crossings.ts";
+import { describeError } from "./obligations/errors.ts";
+import { OF_RUN } from "./obligations/of-run.ts";
+import { type Lack, type NamedLack, type Review, review } from "./obligations/standing.ts";
+import { StoppedServers } from "./obligations/stopped.ts";
 import type { Step } from "./plan/cluster.ts";
 import { shouldDrop } from "./plan/elections.ts";
-import { Plan } from "./plan/plan.ts";
+import { Plan, type PlanOptions } from "./plan/plan.ts";
 import type { Server } from "./plan/server.ts";
-import { STARVED } from "./plan/stalls.ts";
+import { describeStep } from "./plan/tape-text.ts";
 import { type Events, LineReader } from "./read-line.ts";
-import { Recording } from "./recording.ts";
-import { ClientMistake, type Settings } from "./settings.ts";
-import { StoppedServers } from "./stopped.ts";
+import { createHeader, Recording } from "./recording.ts";
+import { ClientMistake } from "./settings.ts";
 
-/** A process may take so long to start on a busy machine. */
-const JOIN_SECONDS = 60;
+/** A process may take so long to start on a busy machine. With quick waits, fewer seconds are enough. */
+const JOIN = { seconds: 60, waits: 6000, secondsWithWaits: 10 };
+/** The first error often causes others. */
+const MAX_MISHAPS = 10;
 
-export interface RunOptions {
+/** What a run plays. */
+export interface Script extends Pick<PlanOptions, "seed" | "shape" | "items" | "rates"> {
+  /** As the client knows it. */
   readonly id: number;
-  readonly seed: number;
-  readonly settings: Settings;
+  /** The name of its files, without an ending. */
+  readonly name: string;
+  /** For a try to find a shorter run: where its faults end, and whether the calm phases follow. */
+  readonly limit?: { readonly lines: number; readonly needsCalm: boolean };
+}
+
+export interface RunOptions extends Pick<PlanOptions, "settings"> {
   /** The entries of the user's mapping. */
   readonly mapping: readonly string[];
   /** The path of its files, without an ending. Null if it writes none. */
@@ -26,79 +38,82 @@ export interface RunOptions {
 }
 
 export class Run {
-  /** As the client knows it. It differs from `seed` in a repeated run. */
-  readonly id: number;
-  readonly seed: number;
+  readonly script: Script;
   readonly plan: Plan;
   readonly recording: Recording | undefined;
-  /** The first thing that makes it red, besides its trace. It follows "The run with seed 7". */
-  problem: string | undefined;
+  readonly crossings = new Crossings();
+  readonly mishaps: NamedLack[] = [];
+  readonly logged = { sent: 0, applied: 0 };
   /** The step that the test is in. */
   step: Step | undefined;
   hasTakenAll = false;
+  isClosed = false;
+  usesNetwork = false;
   usesStorage = false;
-  /** Something real that the test has used in virtual time. It may explain a lack of progress. */
-  doubt: string | undefined;
-  /** How many requests of each kind have succeeded. */
-  readonly answers = { propose: 0, read: 0, inspect: 0 };
+  doubt: Lack | undefined;
   readonly #reader: LineReader;
-  readonly #requests = new Map<string, { kind: RequestKind; server: Server }>();
-  readonly #crossings = new Crossings();
   readonly #stopped = new StoppedServers();
   /** The servers that have stopped, and whose next incarnation has no line `restarted` yet. */
   readonly #ended = new Set<Server>();
-  #hasLoggedStall = false;
-  #hasApplied = false;
-  /** The line of a restart after a SIGKILL. That may fall between a flush and its line. */
-  readonly #restart: object;
+  /** The names of the lacks that the trace has. */
+  readonly #written = new Set<string>();
+  #lastActive: Server;
+  #isReviewed = false;
 
-  constructor({ id, seed, settings, mapping, stem }: RunOptions) {
-    const note = (text: string) => this.recording?.note(text);
-    this.id = id;
-    this.seed = seed;
-    const readSeconds = settings.clock === "real" ? () => process.uptime() : () => 0;
-    this.plan = new Plan({ seed, settings, note, readSeconds });
-    const header = {
-      format: "lockstep-raft-wire",
-      version: 1,
-      servers: settings.loggedNames.slice(0, this.servers.length),
-      ...(settings.offers.includes("members") && { votersChange: true }),
-      ...settings.header,
-    };
-    this.#restart = { restarted: true, ...("stores" in header && { stored: { unlogged: true } }) };
-    this.#reader = new LineReader(header, mapping);
+  constructor(script: Script, { settings, mapping, stem }: RunOptions) {
+    const header = createHeader(settings, script.shape);
+    this.script = script;
     this.recording = stem === null ? undefined : new Recording(stem, header);
+    this.plan = new Plan({
+      ...script,
+      settings,
+      note: (text) => this.recording?.note(text),
+      countLines: () => this.recording?.lines ?? 0,
+      readSeconds: settings.clock === "real" ? () => process.uptime() : () => 0,
+    });
+    this.#reader = new LineReader(header, mapping);
+    this.#lastActive = this.plan.cluster.leader;
+  }
+
+  get id(): number {
+    return this.script.id;
+  }
+
+  get seed(): number {
+    return this.script.seed;
   }
 
   get servers(): readonly Server[] {
     return this.plan.cluster.servers;
   }
 
+  /** Where the test is, such as `in the step "stop n2"`. */
+  get place(): string {
+    if (this.step !== undefined) return `in the step "${this.#describe(this.step)}"`;
+    return this.hasTakenAll ? "after its last step" : "before its first step";
+  }
+
   /** Ends the test's step, and gives the next. Undefined after the last. */
   next(): Step | undefined {
     this.#requireJoined();
+    this.#keepLimit();
     const step = this.plan.next();
     this.step = step;
     this.hasTakenAll = step === undefined;
-    if (step === undefined || this.plan.setback !== undefined) {
-      this.#requireCuts();
-      this.#requireNoDoubt();
-    }
-    this.#logStall();
+    // The last lines before the stops show a stall best.
+    if (this.plan.isEnding && !this.#isReviewed) this.#writeLacks();
     if (step?.server === undefined) return step;
 
-    const { kind, server, command, member } = step;
-    this.recording?.note(describeStep(step));
+    const { kind, server, command, member, isRetry } = step;
+    this.recording?.note(this.#describe(step));
     if (kind === "stop" || kind === "unplug") {
       this.#stopped.reset(server);
       this.#ended.add(server);
     }
-    if (command !== undefined) {
-      this.#requests.set(command, { kind: kind as RequestKind, server });
-      this.recording?.add(server.name, {
-        chaos: member ? { [kind]: member.name, id: command } : { [kind]: command },
-      });
-    }
+    const request = member
+      ? { [kind]: member.name, id: command }
+      : { [isRetry ? "retry" : kind]: command };
+    if (command !== undefined) this.recording?.add(server.name, { chaos: request });
     return step;
   }
 
@@ -113,59 +128,109 @@ export class Run {
     if (logged.format !== undefined) return true;
     const server = this.#findServer(String(logged.server));
     const events = this.#reader.read(logged);
+    const { sent, received, applied, stored, isRestart } = events;
     this.#requireStopped(server, events);
 
-    const { cluster } = this.plan;
-    if (server.isUnplugged && events.sent.length + events.applied.length > 0) return false;
-    if (isAsked && events.sent.some((it) => shouldDrop(cluster, server, it))) return false;
+    const { plan } = this;
+    if (server.isUnplugged && (sent.length + applied.length > 0 || stored !== undefined))
+      return false;
+    if (isAsked && sent.some((it) => shouldDrop(plan.cluster, server, it))) return false;
     if (this.recording?.addLogged(server.name, text) === false)
       throw new ClientMistake(`A line of the trace must begin with "server": ${text}`);
 
-    if (events.isRestart) this.#ended.delete(server);
-    for (const message of events.received) this.plan.noteReceived(server, message);
-    for (const message of events.sent) this.plan.noteSent(server, message);
-    for (const index of events.applied) this.plan.noteApplied(server, index);
+    if (isRestart) this.#ended.delete(server);
+    if (stored !== undefined) plan.noteStored(server, stored);
+    for (const message of received) plan.noteReceived(server, message);
+    for (const message of sent) plan.noteSent(server, message, isAsked);
+    for (const { index, command } of applied) plan.noteApplied(server, index, command);
     this.#followCuts(server, events);
-    this.#hasApplied ||= events.applied.length > 0;
+    this.logged.sent += sent.length;
+    this.logged.applied += applied.length;
+    this.#lastActive = server;
     return true;
   }
 
   /** Takes what a client has seen. */
   answer(text: string): void {
     const { id, state = null, refused = false, unknown = false } = parseObject(text, "answer");
-    const request = this.#requests.get(String(id));
+    const { requests } = this.plan.cluster;
+    const request = requests.find(String(id));
     if (request === undefined)
       throw new ClientMistake(`No step has the command ${JSON.stringify(id)}. ${HOW_TO_ANSWER}`);
 
     const { kind, server } = request;
-    if (unknown) return void this.recording?.add(server.name, { chaos: { unknown: id } });
-    if (!Object.hasOwn(this.answers, kind))
-      return void (refused && this.recording?.add(server.name, { chaos: { refused: id } }));
+    const hasState = kind === "read" || kind === "inspect";
     const isList = Array.isArray(state) && state.every((it) => typeof it === "string");
-    if (!refused && (kind === "propose" ? state !== null : !isList))
+    const outcome = refused ? "refused" : unknown ? "unknown" : "answered";
+    if (outcome === "answered" && (hasState ? !isList : state !== null))
       throw new ClientMistake(
         `The answer to ${id} has the state ${JSON.stringify(state)}. ${HOW_TO_ANSWER}`,
       );
-    if (server.isUnplugged || (refused && kind !== "propose")) return;
+    if (server.isUnplugged) return;
 
-    const answer = refused ? { refused: id } : { answered: id, ...(isList && { state }) };
-    this.recording?.add(server.name, { chaos: answer });
-    if (!refused) this.answers[kind]++;
-    if (kind === "inspect" && isList) this.plan.noteState(server, state);
+    requests.end(request, outcome);
+    if (outcome === "answered" && (kind === "add" || kind === "remove")) return;
+    // A rejected read, or one try of a command, promises nothing.
+    const word = outcome === "refused" && (hasState || !request.isRefused) ? "unknown" : outcome;
+    this.recording?.add(server.name, { chaos: { [word]: id, ...(isList && { state }) } });
+    const newest = isList ? requests.noteState(server, state) : undefined;
+    if (kind === "inspect" && newest !== undefined) server.shown = newest;
   }
 
   /** A server's process has connected. Its logger knows nothing of earlier incarnations. */
   join(server: Server): void {
     server.awaitedSince = undefined;
-    this.plan.noteJoined();
-    if (this.#ended.delete(server)) this.recording?.add(server.name, this.#restart);
+    this.plan.noteJoined(server);
+    if (this.#ended.delete(server)) this.recording?.add(server.name, { restarted: true });
   }
 
-  /** Makes the run red. The test then only stops its servers. */
-  fail(problem: string): void {
-    if (this.problem !== undefined) return;
-    this.problem = problem;
+  /** Takes an error of the Raft. @param server undefined if the client cannot tell */
+  noteError(details: string, server: Server | undefined): void {
+    const last = server ? "" : `, after a line of ${this.#lastActive.name}`;
+    this.fail(describeError(details, server?.name, `That was ${this.place}${last}`));
+  }
+
+  /** Takes something that must not happen. Unless that is allowed, the test then only stops its servers. */
+  fail(mishap: NamedLack): void {
+    const { allowed } = this.plan.cluster.settings;
+    if (allowed.includes(mishap.name) || this.mishaps.length >= MAX_MISHAPS) return;
+    if (!this.mishaps.some((it) => nameLack(it) === nameLack(mishap))) this.mishaps.push(mishap);
     this.plan.abandon();
+    this.#writeLacks();
+  }
+
+  /** Holds the whole run against its obligations. No line may follow. */
+  close(): Review {
+    this.isClosed = true;
+    this.plan.recorder.endStep();
+    const result = this.#writeLacks();
+    this.recording?.flush();
+    return result;
+  }
+
+  #writeLacks(): Review {
+    this.#isReviewed = true;
+    const result = review(OF_RUN, this, this.plan.cluster.settings.allowed);
+    for (const lack of result.lacks.filter((it) => !this.#written.has(nameLack(it)))) {
+      this.#written.add(nameLack(lack));
+      this.recording?.addLack(lack, this.#lastActive.name);
+    }
+    return result;
+  }
+
+  #keepLimit(): void {
+    const { limit, items } = this.script;
+    if (limit === undefined) return;
+    const isLong = (this.recording?.lines ?? 0) > limit.lines;
+    const isTapeOver = this.plan.recorder.calmAt !== undefined && items?.at(-1)?.kind !== "calm";
+    if (limit.needsCalm && isLong) this.plan.endFaults();
+    else if (!limit.needsCalm && (isLong || (items !== undefined && isTapeOver)))
+      this.plan.abandon();
+  }
+
+  #describe({ server, member, ...step }: Step): string {
+    const names = this.servers.map(({ name }) => name);
+    return describeStep({ ...step, server: server?.number, member: member?.number }, names);
   }
 
   #findServer(name: string): Server {
@@ -179,74 +244,42 @@ export class Run {
     for (const message of sent) {
       const work = this.#stopped.findNewWork(server, message, this.plan.cluster.now);
       if (work === undefined) continue;
-      const advice = "Let that step end the server's threads and timers, or no restart is tested.";
-      this.fail(`did not stop a server: ${server.name} ${work} after its step "stop". ${advice}`);
+      const step = server.isUnplugged ? "unplug" : "stop";
+      const text = `${server.name} ${work} after its step "${step}"`;
+      this.fail({ name: "ServerStops", server: server.name, text });
     }
   }
 
   #requireJoined(): void {
-    const isLate = ({ isAwaited, awaitedSince = 0 }: Server) =>
-      isAwaited && process.uptime() - awaitedSince > JOIN_SECONDS;
-    const late = this.servers.find(isLate);
-    if (late !== undefined)
-      this.fail(
-        `had an error: the process of ${late.name} has not joined in ${JOIN_SECONDS} seconds.`,
-      );
+    for (const server of this.servers) {
+      if (server.awaitedSince === undefined || !server.isAwaited) continue;
+      const seconds = process.uptime() - server.awaitedSince.seconds;
+      const waits = this.plan.cluster.now - server.awaitedSince.waits;
+      if (seconds < (waits < JOIN.waits ? JOIN.seconds : JOIN.secondsWithWaits)) continue;
+      server.awaitedSince = undefined;
+      const text = `The process of ${server.name} has not joined in ${counted(Math.floor(seconds), "second")}`;
+      this.fail({ name: "ServerStarts", server: server.name, text });
+    }
   }
 
   #followCuts(server: Server, { sent, received }: Events): void {
     const { network } = this.plan.cluster;
-    for (const message of [...sent, ...received]) {
+    for (const message of sent) {
       const peer = this.servers.find(({ name }) => name === message.peer);
-      if (peer === undefined) continue;
-      if (sent.includes(message)) this.#crossings.noteSent(network, server, peer, message);
-      else this.#crossings.noteReceived(peer, server, message);
+      if (peer !== undefined) this.crossings.noteSent(network, server, peer, message);
     }
-  }
-
-  #requireCuts(): void {
-    if (!this.plan.usesNetwork || !this.#crossings.areUsual) return;
-    this.problem ??= `${MISTAKE} Messages have arrived over cut links. Deliver only what run.arrivals returns.`;
-  }
-
-  /** A starved run accuses nobody, so it needs no excuse. */
-  #requireNoDoubt(): void {
-    const { hasRecovered, setback } = this.plan;
-    if (hasRecovered || setback === STARVED || this.doubt === undefined) return;
-    this.problem ??= `${MISTAKE} It has made no progress, and ${this.doubt}`;
-  }
-
-  #logStall(): void {
-    const { setback } = this.plan;
-    if (setback === undefined || setback === STARVED || this.#hasLoggedStall) return;
-    this.#hasLoggedStall = true;
-    if (!this.#hasApplied && this.plan.cluster.logs.showsCommit) {
-      this.problem ??= `${MISTAKE} It logs no applied command. Give each to run.trace.applied.`;
+    for (const message of received) {
+      const peer = this.servers.find(({ name }) => name === message.peer);
+      if (peer !== undefined) this.crossings.noteReceived(network, peer, server, message);
     }
-    // A mistake of the test may be the cause.
-    if (this.problem !== undefined) return;
-    this.recording?.add(setback.server.name, {
-      chaos: { stalled: setback.name, text: setback.text },
-    });
   }
 }
-
-/** It follows "The run with seed 7". */
-export const MISTAKE = "has a mistake in its test.";
-
-/** What to do about work that a simulated clock cannot wait for. */
-export const ADVICE_ON_REAL_WORK =
-  "Virtual time cannot wait for that. Replace it in the test, or leave out the option virtual.";
 
 const HOW_TO_ANSWER =
   "Answer a proposal with its step's command. Answer a read or an inspection with its step's command, and the list of the applied commands as texts.";
 
-/** A step in words, such as "propose c7 at n1". */
-export function describeStep({ kind, server, command, member }: Step): string {
-  if (server === undefined) return kind;
-  if (kind === "transfer") return `transfer from ${server.name} to ${member?.name}`;
-  const what = member?.name ?? command;
-  return what === undefined ? `${kind} ${server.name}` : `${kind} ${what} at ${server.name}`;
+function nameLack({ name, cause }: NamedLack): string {
+  return cause ?? name;
 }
 
 function parseObject(text: string, what: string): Readonly<Record<string, unknown>> {

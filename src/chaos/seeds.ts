@@ -6,6 +6,10 @@ const USUAL_RUNS = 48;
 /** But a test must stay quick. So it ends after these runs, once these seconds have passed. */
 const LEAST_RUNS = 12;
 const USUAL_SECONDS = 30;
+const EXTRA_SEEDS = 6;
+const MAX_ATTEMPTS = 5;
+/** A search ends at most so long before the runner's own limit. */
+const RESERVE_SECONDS = 60;
 
 export interface Budget {
   readonly first: number;
@@ -44,19 +48,26 @@ function parseRange(text: string): readonly [number, number | undefined] {
   );
 }
 
-/** A test may name its storage by the seed. So a repeated run has this much more, and the same plan. */
-const REPEAT_OFFSET = MAX_SEED + 1;
+/** Ends a search early enough for its last runs and its report. */
+export function fitBudget(budget: Budget, secondsLeft: number): Budget {
+  if (budget.seconds === Infinity) return budget;
+  const reserve = Math.min(secondsLeft / 3, RESERVE_SECONDS);
+  return { ...budget, seconds: Math.min(budget.seconds, secondsLeft - reserve) };
+}
 
-/** The seed that chooses the plan of a run. */
-export function findFirstSeed(seed: number): number {
-  return seed % REPEAT_OFFSET;
+/** One try of a seed. */
+export interface Turn {
+  readonly seed: number;
+  /** From 1. */
+  readonly attempt: number;
 }
 
 /** Hands out the seeds of a budget, and those that must be played again. */
 export class Seeds {
   readonly #budget: Budget;
-  readonly #again: number[] = [];
+  readonly #again: Turn[] = [];
   #next: number;
+  #extra = 0;
 
   constructor(budget: Budget) {
     this.#budget = budget;
@@ -64,16 +75,26 @@ export class Seeds {
   }
 
   /** Up to `count` different seeds. Empty at the end of the test. */
-  take(count: number, elapsedSeconds: number): readonly number[] {
+  take(count: number, elapsedSeconds: number): readonly Turn[] {
+    // Other runs may be what has starved it.
+    if (this.#again.length > 0) return this.#again.splice(0, 1);
     const { first, last, seconds, least } = this.#budget;
     const end = elapsedSeconds < seconds ? last : Math.min(last, first + least - 1);
-    const seeds = this.#again.splice(0, count);
-    while (seeds.length < count && this.#next <= end) seeds.push(this.#next++);
-    return seeds;
+    const turns: Turn[] = [];
+    while (turns.length < count && this.#next <= end)
+      turns.push({ seed: this.#next++, attempt: 1 });
+    return turns;
   }
 
-  /** Gives a starved seed one more run, but no third. */
-  repeat(seed: number): void {
-    if (seed < REPEAT_OFFSET) this.#again.push(seed + REPEAT_OFFSET);
+  /** One seed beyond the budget, for evidence that chance has kept back. Empty after a few. */
+  takeExtra(): readonly Turn[] {
+    const isLeft = this.#extra++ < EXTRA_SEEDS && this.#next <= MAX_SEED;
+    return isLeft ? [{ seed: this.#next++, attempt: 1 }] : [];
+  }
+
+  /** Gives a seed one more try. @returns false if it has had them all */
+  repeat({ seed, attempt }: Turn): boolean {
+    if (attempt < MAX_ATTEMPTS) this.#again.push({ seed, attempt: attempt + 1 });
+    return attempt < MAX_ATTEMPTS;
   }
 }

@@ -1,4 +1,5 @@
 /** The options of a chaos test, as its client sends them. docs/chaos.md explains each. */
+import { PLACES } from "../../trace-check/index.ts";
 import { suggestion } from "../support/suggest.ts";
 import { isObject } from "../support/unknown.ts";
 
@@ -31,6 +32,8 @@ const OPTIONS = [
   "onlyNetwork",
   "secondsLeft",
 ];
+/** The plan reads the header too, and knows only the format's own names. */
+const HEADER_FIELDS = [...PLACES.header, "read", "groups", "seed", "implementation", "note"];
 const NAMES = ["n1", "n2", "n3", "n4", "n5"];
 const MAX_TOGETHER = 64;
 
@@ -64,6 +67,8 @@ export interface Settings {
   readonly header: Readonly<Record<string, unknown>>;
   /** More arguments of `lockstep check`. */
   readonly check: readonly string[];
+  /** The names that those arguments, or the header, accept in each run. */
+  readonly allowed: readonly string[];
   /** Whether the test takes only the faults of the network, by `networkSeed`. */
   readonly isOnlyNetwork: boolean;
   readonly networkSeed: number;
@@ -92,6 +97,15 @@ export function readSettings(options: unknown): Settings {
   if (!isListOf(check, (it) => typeof it === "string"))
     reject("check", check, 'Give a list of arguments, such as ["--mapping", "raft.mapping"]');
   if (!isObject(header)) reject("header", header, 'Give its fields, such as {"firstIndex": 0}');
+  for (const name of Object.keys(header).filter((it) => !HEADER_FIELDS.includes(it)))
+    throw new ClientMistake(
+      `A header has no field ${name}${suggestion(name, HEADER_FIELDS) || "."}`,
+    );
+  const fixed = ["voters", "witnesses", "commitQuorum"].find((it) => header[it] !== undefined);
+  if (offers.includes("alone") && fixed !== undefined)
+    throw new ClientMistake(
+      `The offer "alone" lets the plan choose the voters. Leave out that offer, or ${fixed} of the header.`,
+    );
   const clock =
     CLOCKS.get(virtual) ??
     reject("virtual", virtual, 'Give true, false, or "own" if the test simulates the time itself');
@@ -112,6 +126,7 @@ export function readSettings(options: unknown): Settings {
     loggedNames,
     header,
     check,
+    allowed: listNames(header.allow) ?? [],
     isOnlyNetwork,
     // A test may take its seed from a clock.
     networkSeed: 1 + (Math.abs(Math.trunc(Number(onlyNetwork) || 0)) % MAX_SEED),

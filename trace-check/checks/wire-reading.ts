@@ -114,7 +114,7 @@ function* checkEvents(
   const ending = checker.end();
   // Without clients, it can still commit before its write.
   const breaksDisk = checker.facts.findings.firsts.some(({ rule }) => rule in DISK_RULES);
-  if (checker.messages === 0 && !servesAlone && !breaksDisk)
+  if (!checker.service.hasFailure && checker.messages === 0 && !servesAlone && !breaksDisk)
     rejectSilence(file, checker, [...notes.listLosses(), ...describeGaps(gaps).map(noteText)]);
   const { commitQuorum, votersChange } = reader.header;
   if (commitQuorum !== null && (votersChange || checker.coverage.ChangeConfiguration > 0)) {

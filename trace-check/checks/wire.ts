@@ -205,7 +205,8 @@ function* applyRules(
   const { findings } = checker.facts;
 
   const allow = [...new Set([...reader.allow, ...(options.allow ?? [])])];
-  const isBroken = ({ rule }: WireFinding) => !allow.includes(rule) || HARMS.includes(rule);
+  const isBroken = ({ rule, cause = rule }: WireFinding) =>
+    !(allow.includes(rule) || allow.includes(cause)) || HARMS.includes(rule);
   const broken = findings.firsts.find(isBroken);
   const allBroken = findings.firstsOfTerms.filter(isBroken);
   const harms = [...findings.firsts.filter(isHarm), findings.wrongCommand, findings.betweenApplied];

@@ -57,6 +57,8 @@ function findFault({ pattern, expects, reason }: Expectation): string | null {
   if (odd !== undefined)
     return `${JSON.stringify(odd)} is not one name. Put commas between rules, and put a name with a blank in double quotes`;
   if (expects.includes("PASSED")) return "a pass needs no expectation. Remove it";
+  if (expects.includes("NoError"))
+    return "NoError would accept any error. Write the name that the report gives this one";
   if (ALL_TRACES.test(pattern) && expects.some((name) => CATCH_ALLS.includes(name)))
     return "the line would accept anything in any trace. Name the test, or the rule";
   return null;

@@ -3,6 +3,7 @@
  * proposal must not accept the next bug in its trace.
  */
 import type { RowCause } from "../report/explain/explain.ts";
+import { LACK_RULES } from "../violations/wire/obligation-rules.ts";
 import { HARMS } from "../violations/wire/rules.ts";
 import { STALL_RULES } from "../violations/wire/service-rules.ts";
 
@@ -27,6 +28,8 @@ const NAMED_BY_ORDER = /(^|\/)cluster(-\d+)?\.ndjson/;
 /** Whether the report may propose to expect this cause. */
 export function mayPropose({ name, cause, fits, setting, needsMapping }: RowCause): boolean {
   if (setting !== undefined || needsMapping) return false;
+  // The advice of such a rule says what to correct, or when to allow it.
+  if (name in LACK_RULES && fits === undefined) return false;
   switch (name) {
     case "ERROR":
       return false;

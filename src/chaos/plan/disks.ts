@@ -1,7 +1,9 @@
 /** Which writes fail, and which are slow. */
 import type { Cluster } from "./cluster.ts";
 import { happens } from "./rates.ts";
+import { askByOldVote } from "./scenarios.ts";
 import type { Server } from "./server.ts";
+import type { WriteFault } from "./tape.ts";
 
 /** In waits. The longest outlasts an election, so that a write can end in a later term. */
 const SLOW_WRITES = [2, 5, 12, 25];
@@ -11,65 +13,109 @@ const LATER_WRITE_FACTOR = 5;
 const FATAL_RATE = 30;
 /** The chance that the leader is cut off after that. Its next request would repair the damage. */
 const NO_REPAIR_RATE = 70;
+/** The chance that a server crashes while its disk is doubtful. */
+const DOUBT_RATE = 40;
 
-/** What happens to a write: it fails, or it comes after so many waits. */
-export const FAILS = -1;
-
-interface Aim {
-  /** The number of the write since the server's last message. 0 for none. */
+/** One fault for one of a server's next writes. */
+export interface Aim {
+  /** The number of the write since the server's last message. */
   readonly write: number;
-  readonly fault: "none" | "failure" | "tear" | "delay";
+  /** Decides when the server asks. Undefined lets the write pass. */
+  readonly strike: (may: { fail: boolean; wait: boolean }) => WriteFault | undefined;
 }
 
-const NO_AIM: Aim = { write: 0, fault: "none" };
-
 export class Disks {
+  /** Each holds until it has struck, or until the next choice. */
+  readonly aims = new Map<Server, Aim>();
   readonly #cluster: Cluster;
-  readonly #aims = new Map<Server, Aim>();
+  /** The number of a write that has ended a doubtful disk, since its server's last message. */
+  #doubtfulWrite: number | undefined;
 
   constructor(cluster: Cluster) {
     this.#cluster = cluster;
   }
 
-  /** Chooses at which of its next writes a server must ask, or 0. It holds until the next choice. */
-  aim(server: Server): number {
-    const aim = this.#chooseAim(server);
-    this.#aims.set(server, aim);
-    return aim.write;
-  }
-
-  /** Decides on a write that the server has asked about. */
-  decide(server: Server, mayFail: boolean, mayWait: boolean): number {
-    const { chance, note } = this.#cluster;
-    const { fault } = this.#aims.get(server) ?? NO_AIM;
-    if (server.hasCrashed) return FAILS;
-    if (fault === "none" || (fault === "delay" && !mayWait)) return 0;
-    if (fault === "delay") {
-      note(`delay a write of ${server.name}`);
-      return chance.pick(SLOW_WRITES);
+  /** Chooses the faults of the next step. */
+  chooseAims(): void {
+    this.aims.clear();
+    if (!this.#cluster.network.isFaulty) return;
+    for (const server of this.#cluster.servers) {
+      const aim = this.#chooseAim(server);
+      if (aim !== undefined) this.aims.set(server, aim);
     }
-
-    note(`fail a write of ${server.name}`);
-    if (fault === "tear") this.#exposeLog(server);
-    if (!mayFail || happens(chance, FATAL_RATE)) this.#cluster.crash(server);
-    else this.#survive(server);
-    return FAILS;
   }
 
-  #chooseAim(server: Server): Aim {
-    const { chance, rates, network, scenario } = this.#cluster;
-    if (server.hasCrashed) return { write: 1, fault: "failure" };
-    if (!server.isReachable || server.isUnplugged || !network.isFaulty) return NO_AIM;
+  /** At which of its next writes a server must ask, or 0. */
+  findWrite(server: Server): number {
+    if (server.hasCrashed) return 1;
+    return server.isReachable ? (this.aims.get(server)?.write ?? 0) : 0;
+  }
+
+  /** Decides on a write that the server has asked about. Undefined if it passes. */
+  decide(server: Server, may: { fail: boolean; wait: boolean }): WriteFault | undefined {
+    const cluster = this.#cluster;
+    const fault = server.isReachable ? this.aims.get(server)?.strike(may) : undefined;
+    this.aims.delete(server);
+    if (fault === undefined) return undefined;
+
+    cluster.note(`${typeof fault === "number" ? "delay" : "fail"} a write of ${server.name}`);
+    if (fault === "crash") cluster.crash(server);
+    if (fault === "fail")
+      Object.assign(server, { hasFailedWrite: true, silentUntil: cluster.now + 10 });
+    return fault;
+  }
+
+  /** Takes a line `stored`. */
+  noteStored(server: Server, changes: unknown): void {
+    const { disk, name } = server;
+    const wasDoubtful = disk.findDoubt(name) !== undefined;
+    disk.store(changes);
+    if (!wasDoubtful && disk.findDoubt(name) !== undefined) this.#doubtfulWrite = disk.writes + 1;
+  }
+
+  #chooseAim(server: Server): Aim | undefined {
+    const { chance, rates, scenario } = this.#cluster;
+    if (!server.isReachable || server.isUnplugged) return undefined;
 
     // The first write may store a term, or begin the truncation. Nothing is torn before a second.
     if (happens(chance, rates.tear) && this.#hasConflict(server))
-      return { write: chance.pick([2, 2, 2, 3]), fault: "tear" };
-    if (scenario !== undefined) return NO_AIM;
-    if (happens(chance, rates.failedWrite)) return { write: 1, fault: "failure" };
+      return this.#aimFailure(server, chance.pick([2, 2, 2, 3]), { isTear: true });
+    if (scenario !== undefined) return undefined;
+    if (happens(chance, rates.failedWrite)) return this.#aimFailure(server, 1);
     if (happens(chance, LATER_WRITE_FACTOR * rates.failedWrite))
-      return { write: chance.pick([2, 2, 3]), fault: "failure" };
-    if (happens(chance, rates.slowWrite)) return { write: chance.pick([1, 1, 2]), fault: "delay" };
-    return NO_AIM;
+      return this.#aimFailure(server, chance.pick([2, 2, 3]));
+    if (happens(chance, rates.slowWrite)) {
+      const waits = chance.pick(SLOW_WRITES);
+      return { write: chance.pick([1, 1, 2]), strike: (may) => (may.wait ? waits : undefined) };
+    }
+    if (this.#doubtfulWrite !== undefined && happens(chance, DOUBT_RATE))
+      return { write: this.#doubtfulWrite, strike: () => this.#crashInDoubt(server) };
+    return undefined;
+  }
+
+  #aimFailure(server: Server, write: number, { isTear = false } = {}): Aim {
+    const strike: Aim["strike"] = (may) => {
+      if (isTear) this.#exposeLog(server);
+      if (!may.fail || happens(this.#cluster.chance, FATAL_RATE)) return "crash";
+      this.#preventRepair(server);
+      return "fail";
+    };
+    return { write, strike };
+  }
+
+  #crashInDoubt(server: Server): WriteFault | undefined {
+    const cluster = this.#cluster;
+    const doubt = server.disk.findDoubt(server.name);
+    if (doubt === undefined) return undefined;
+    cluster.effects.count("crashInDoubt");
+    const [candidate] = doubt.is === "vote" ? cluster.named([doubt.candidate]) : [];
+    if (candidate === undefined) this.#exposeLog(server);
+    else {
+      // That candidate must not learn of the new term, or it would ask for a later one.
+      cluster.network.split([candidate]);
+      cluster.sequel = (scenario) => askByOldVote(cluster, scenario, candidate, server);
+    }
+    return "crash";
   }
 
   /** Whether the leader will replace one of this server's entries. */
@@ -89,11 +135,9 @@ export class Disks {
     server.entries.clear();
   }
 
-  #survive(server: Server): void {
+  #preventRepair(server: Server): void {
     const cluster = this.#cluster;
     const { leader, rates, chance, now } = cluster;
-    server.hasFailedWrite = true;
-    server.silentUntil = now + 10;
     if (server === leader || rates.sparesLeader || !happens(chance, NO_REPAIR_RATE)) return;
     cluster.network.split([leader]);
     cluster.phaseEnd = now + 35;

@@ -19,6 +19,8 @@ export interface Configuration {
 export class Logs {
   /** The highest commit index that the newest leader has sent. */
   commit = 0;
+  /** The highest index that any line has shown as committed. */
+  everCommitted = 0;
   /** Some Rafts carry the commit index in a message of their own. */
   showsCommit = false;
   readonly #entries = new Map<string, SentEntry>();
@@ -30,11 +32,6 @@ export class Logs {
   /** How many different entries have been sent. */
   get size(): number {
     return this.#entries.size;
-  }
-
-  /** How many entries that change the members have been sent. */
-  get changes(): number {
-    return this.#configurations.length;
   }
 
   /** The index of the last entry that the newest leader has named. */
@@ -55,6 +52,7 @@ export class Logs {
       if (members !== undefined) this.#configurations.push({ ...last, members });
     }
 
+    this.everCommitted = Math.max(this.everCommitted, commit);
     if (leaderTerm < this.#term) return;
     const isNewLeader = leaderTerm > this.#term;
     if (last !== undefined && (isNewLeader || last.index > this.lastIndex)) this.#end = last;
@@ -63,21 +61,37 @@ export class Logs {
     this.#term = leaderTerm;
   }
 
+  /** Takes a snapshot. A sole voter may have compacted a change before it has sent it. */
+  addSnapshot({ index, indexTerm: term, members }: Message): void {
+    this.everCommitted = Math.max(this.everCommitted, index);
+    if (
+      members === undefined ||
+      this.#configurations.some((it) => it.index === index && it.term === term)
+    )
+      return;
+    const known = this.findConfiguration(index)?.members;
+    if (JSON.stringify(known) !== JSON.stringify(members))
+      this.#configurations.push({ index, term, members, serial: -1, previousTerm: 0 });
+  }
+
   /** How many entries of the newest leader, up to an index, were first sent after `size` others. */
   countFresh(upTo: number, size: number): number {
     return this.#listBackwards().filter(({ index, serial }) => index <= upTo && serial >= size)
       .length;
   }
 
-  /** The latest configuration in the log of the newest leader. */
-  findConfiguration(): Configuration | undefined {
+  /** The latest configuration in the log of the newest leader, up to an index. */
+  findConfiguration(upTo = Infinity): Configuration | undefined {
+    if (this.#configurations.length === 0) return undefined;
     const known = this.#listBackwards();
-    const { index, members } = known.find((it) => it.members !== undefined) ?? {};
+    const { index, members } = known.find((it) => it.members && it.index <= upTo) ?? {};
     if (index !== undefined && members !== undefined) return { index, members };
 
     // No request has shown what comes before. The newest configuration there is the likeliest.
     const { index: first = Infinity, term = Infinity } = known.at(-1) ?? {};
-    const earlier = this.#configurations.filter((it) => it.index < first && it.term <= term);
+    const earlier = this.#configurations.filter(
+      (it) => it.index < first && it.index <= upTo && it.term <= term,
+    );
     return earlier.sort((one, other) => one.term - other.term || one.index - other.index).at(-1);
   }
 

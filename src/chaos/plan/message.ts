@@ -31,6 +31,9 @@ export interface Message {
   readonly entries: readonly Entry[];
   readonly commit: number;
   readonly isRejection: boolean;
+  /** Of a snapshot: its configuration, and whether no further chunk follows. */
+  readonly members?: Members | undefined;
+  readonly isLastChunk?: boolean;
 }
 
 /** Whether only a leader sends it. */

@@ -9,8 +9,7 @@ const LEADER_RATE = 60;
 
 /** The servers of the latest configuration, with its learners. */
 export function listMembers(cluster: Cluster): Server[] {
-  const { all } = findMembers(cluster);
-  return cluster.servers.filter(({ name }) => all.includes(name));
+  return cluster.named(findMembers(cluster).all);
 }
 
 /** As many members as the quorums can spare. It is empty for two voters. */
@@ -39,7 +38,12 @@ function canDoWithout(cluster: Cluster, absent: readonly Server[]): boolean {
   });
 }
 
-function findMembers({ logs, settings, servers }: Cluster): Members {
-  const first = settings.voters ?? servers.map(({ name }) => name);
-  return logs.findConfiguration()?.members ?? { sets: [first], all: first };
+/** The newest configuration that is known to be committed. */
+export function findCommitted({ logs, founders }: Cluster): Members {
+  return logs.findConfiguration(logs.everCommitted)?.members ?? founders;
+}
+
+/** The newest configuration of the newest leader. */
+export function findMembers({ logs, founders }: Cluster): Members {
+  return logs.findConfiguration()?.members ?? founders;
 }

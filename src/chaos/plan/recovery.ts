@@ -1,36 +1,36 @@
-/** The second part of a run: a majority must commit, and then each member must catch up. */
+/** The second part of a run: a majority must commit and serve its clients, and each member must catch up. */
+import { Calm, type Hindrance, VOTERS_CHANGED } from "./calm.ts";
+import { Clients } from "./clients.ts";
 import type { Cluster, Steps } from "./cluster.ts";
 import { listNames } from "./network.ts";
-import { chooseMinority, listMembers } from "./quorums.ts";
+import { tryOffers } from "./offers.ts";
+import { chooseMinority, findCommitted, findMembers, listMembers } from "./quorums.ts";
 import { happens } from "./rates.ts";
+import { isShown } from "./requests.ts";
 import type { Server } from "./server.ts";
-import { diagnoseIdleness, STARVED, type Stall } from "./stalls.ts";
-import { Watch } from "./watch.ts";
+import type { STARVED, Stall } from "./stalls.ts";
 
 /** A new leader's empty entry may be the first, so only the second shows that commands commit. */
 const FRESH_ENTRIES = 2;
-/** In waits: how often the leader gets a command, and how often every server does. */
-const COMMAND_PAUSE = 4;
-const ROUND_PAUSE = 40;
-/** In waits. A server may shut itself down when it learns of an earlier removal. */
-const REVIVALS = [100, 200, 300];
+/** The steps of a run ask for fewer changes of the voters. */
+const MAX_BEGINNINGS = 100;
 
 /** Undefined if all has gone well. */
 export type Setback = Stall | typeof STARVED | undefined;
 
 export class Recovery {
-  /** Present in a calm phase. */
-  watch: Watch | undefined;
+  readonly calm: Calm;
+  readonly clients: Clients;
   readonly #cluster: Cluster;
-  readonly #readSeconds: () => number;
-  /** The index that each member must apply, while the members catch up. */
-  #goal = Number.NEGATIVE_INFINITY;
   /** A state with a later command shows whether all that were acknowledged before it have stayed. */
   #faultyRequests = 0;
+  #hasDoneWithoutMinority = false;
+  #hasTriedOffers = false;
 
   constructor(cluster: Cluster, readSeconds: () => number) {
     this.#cluster = cluster;
-    this.#readSeconds = readSeconds;
+    this.calm = new Calm(cluster, readSeconds);
+    this.clients = new Clients(cluster, this.calm);
   }
 
   /** Ends the faults, and takes the calm phases. */
@@ -39,106 +39,121 @@ export class Recovery {
     cluster.network.isFaulty = false;
     cluster.network.release();
     cluster.note("end the faults");
-    this.#faultyRequests = cluster.requests;
+    this.#faultyRequests = cluster.requests.newest;
 
+    for (let left = MAX_BEGINNINGS; left > 0; left--) {
+      const hindrance = yield* this.#takePhases();
+      if (hindrance !== VOTERS_CHANGED) return hindrance;
+    }
+    const text = "The voters kept changing, although nobody asked for that";
+    return { name: "MajorityCommits", server: cluster.leader, text };
+  }
+
+  *#takePhases(): Steps<Hindrance> {
+    const cluster = this.#cluster;
+    this.calm.awaitLeader();
     // The voters are known only after a commit. And a witness has no entries to give to a new leader.
     const mustSettle = cluster.isOffered("members") || cluster.settings.witnesses.length > 0;
-    const setback = mustSettle ? yield* this.#settle() : undefined;
-    return setback ?? (yield* this.#commitWithoutMinority()) ?? (yield* this.#catchUp());
+    return (
+      (mustSettle ? yield* this.#settle() : undefined) ??
+      (yield* this.#doWithoutMinority()) ??
+      (yield* this.#catchUp()) ??
+      (yield* this.#tryOffers()) ??
+      (yield* this.#finish())
+    );
   }
 
-  /** Takes an applied index, before the server's own record has it. */
-  noteApplied(server: Server, index: number): void {
-    if (server.applied < index && index <= this.#goal) this.watch?.noteProgress();
-  }
-
-  *#settle(): Steps<Setback> {
-    const { network, servers, logs } = this.#cluster;
-    network.heal();
-    yield* this.#cluster.start(servers);
-    const isChanging = () =>
-      logs.showsCommit && (logs.findConfiguration()?.index ?? 0) > logs.commit;
-    return (yield* this.#commit(servers, isChanging)) ?? (yield* this.#catchUp());
-  }
-
-  *#commitWithoutMinority(): Steps<Setback> {
+  *#settle(): Steps<Hindrance> {
     const cluster = this.#cluster;
-    const { network, random, logs } = cluster;
+    const { network, logs } = cluster;
+    const needed = cluster.named([...findCommitted(cluster).all, ...findMembers(cluster).all]);
+    // A removed server may disturb the elections for ever, so an operator takes it away.
+    const removed = cluster.others(...needed).filter(({ wasRemoved }) => wasRemoved);
+    network.heal();
+    yield* cluster.stop(removed);
+    yield* cluster.start(cluster.others(...removed));
+    const isChanging = () =>
+      logs.showsCommit && (logs.findConfiguration()?.index ?? 0) > logs.everCommitted;
+    return (yield* this.#commit(needed, isChanging)) ?? (yield* this.#catchUp());
+  }
+
+  *#doWithoutMinority(): Steps<Hindrance> {
+    if (this.#hasDoneWithoutMinority) return undefined;
+    const cluster = this.#cluster;
     const minority = chooseMinority(cluster);
     const group = listMembers(cluster).filter((server) => !minority.includes(server));
     cluster.note(`let only ${listNames(group)} reach each other`);
     yield* cluster.start(group);
-    network.split(cluster.others(...group));
-    if (happens(random, 50)) yield* cluster.stop(minority);
+    cluster.network.split(cluster.others(...group));
+    if (happens(cluster.random, 50)) yield* cluster.stop(minority);
 
-    const { changes } = logs;
-    const setback = yield* this.#commit(group);
-    // An old request has changed the voters, so the group may be no quorum.
-    return setback !== undefined && logs.changes > changes ? STARVED : setback;
+    this.calm.awaitLeader();
+    const hindrance = (yield* this.#commit(group)) ?? (yield* this.clients.serve(group));
+    this.#hasDoneWithoutMinority = hindrance === undefined;
+    return hindrance;
   }
 
-  *#commit(group: readonly Server[], isPending = () => false): Steps<Setback> {
-    const { logs } = this.#cluster;
-    const [size, before] = [logs.size, findHighestApplied(group)];
-    const hasCommitted = () => {
-      const applied = findHighestApplied(group);
-      const committed = logs.showsCommit ? logs.commit : applied;
-      return applied > before && logs.countFresh(committed, size) >= FRESH_ENTRIES;
+  *#tryOffers(): Steps<Hindrance> {
+    if (this.#hasTriedOffers) return undefined;
+    this.#hasTriedOffers = true;
+    const { newest } = this.#cluster.requests;
+    yield* tryOffers(this.#cluster, this.calm);
+    const mayChange = this.#cluster.requests.all.some(
+      ({ number, kind }) => number > newest && (kind === "add" || kind === "remove"),
+    );
+    return mayChange ? VOTERS_CHANGED : yield* this.#catchUp();
+  }
+
+  /** The last reads and states must show each acknowledged command. */
+  *#finish(): Steps<Hindrance> {
+    const cluster = this.#cluster;
+    const { requests } = cluster;
+    const members = listMembers(cluster);
+    const hindrance = yield* this.clients.serve(members);
+    if (hindrance !== undefined) return hindrance;
+
+    // A Raft may answer at the commit, and apply later.
+    const unshown = requests.newestShown === 0 ? [] : requests.listUnshown();
+    const isKnown = () => unshown.every((it) => isShown(it) || requests.isOvertaken(it));
+    const late = yield* this.calm.persist(members, {
+      listBehind: () => (isKnown() ? null : [cluster.leader]),
+    });
+    for (const server of late ? [] : cluster.servers) yield* cluster.ask("inspect", server);
+    return late;
+  }
+
+  *#commit(group: readonly Server[], isPending = () => false): Steps<Hindrance> {
+    const { logs, requests } = this.#cluster;
+    const [size, before, { newest }] = [logs.size, findHighestApplied(group), requests];
+    const countFresh = () => {
+      // A sole voter sends no entries.
+      if (group.length === 1)
+        return requests.all.filter(
+          (it) => it.number > newest && it.kind === "propose" && (it.answer ?? isShown(it)),
+        ).length;
+      return logs.countFresh(logs.showsCommit ? logs.commit : findHighestApplied(group), size);
     };
-    return yield* this.#persist(group, () => (hasCommitted() && !isPending() ? null : []));
+    const hasCommitted = () => findHighestApplied(group) > before && countFresh() >= FRESH_ENTRIES;
+    return yield* this.calm.persist(group, {
+      listBehind: () => (hasCommitted() && !isPending() ? null : []),
+    });
   }
 
-  *#catchUp(): Steps<Setback> {
+  *#catchUp(): Steps<Hindrance> {
     const cluster = this.#cluster;
     const { witnesses } = cluster.settings;
     const members = listMembers(cluster);
-    // A removed server may disturb the elections for ever, so an operator takes it away.
     cluster.network.split(cluster.others(...members));
     yield* cluster.start(members);
 
-    const { changes } = cluster.logs;
-    this.#goal = findHighestApplied(members);
+    const index = findHighestApplied(members);
     const showsOld = ({ shown = Infinity }: Server) => shown <= this.#faultyRequests;
-    const isBehind = (it: Server) => it.applied < this.#goal || showsOld(it);
-    const setback = yield* this.#persist(members, () => {
+    const isBehind = (it: Server) => it.applied < index || showsOld(it);
+    const listBehind = () => {
       const behind = members.filter((it) => isBehind(it) && !witnesses.includes(it.name));
       return behind.length > 0 ? behind : null;
-    });
-    this.#goal = Number.NEGATIVE_INFINITY;
-    return setback !== undefined && cluster.logs.changes > changes ? STARVED : setback;
-  }
-
-  /** @param listBehind null when the phase is over. Otherwise the servers that it waits for, if any. */
-  *#persist(group: readonly Server[], listBehind: () => readonly Server[] | null): Steps<Setback> {
-    const cluster = this.#cluster;
-    const watch = new Watch(cluster, group, this.#readSeconds);
-    this.watch = watch;
-    for (let waits = 0, behind = listBehind(); behind !== null; waits++, behind = listBehind()) {
-      const setback = diagnoseIdleness(cluster, watch, behind, this.#goal);
-      if (setback !== undefined) return setback;
-
-      if (REVIVALS.includes(waits)) yield* this.#revive(watch, waits);
-      const proposers = this.#chooseProposers(group, waits);
-      for (const server of proposers) yield* cluster.ask("propose", server);
-      for (const server of proposers.length > 0 ? behind : [])
-        yield* cluster.ask("inspect", server);
-      yield* cluster.wait();
-    }
-    return undefined;
-  }
-
-  *#revive(watch: Watch, waits: number): Steps {
-    const cluster = this.#cluster;
-    const isSilent = (server: Server) =>
-      server !== cluster.leader && watch.exchangesOf(server).replyAt < cluster.now - waits / 4;
-    yield* cluster.restart(watch.group.filter((server) => server.wasRemoved && isSilent(server)));
-  }
-
-  /** The plan may not know the leader. A long stall gets few commands, so that the log stays short. */
-  #chooseProposers(group: readonly Server[], waits: number): readonly Server[] {
-    if (waits % ROUND_PAUSE === ROUND_PAUSE - 1) return group;
-    const isDue = waits % COMMAND_PAUSE === 0 && waits < 5 * ROUND_PAUSE;
-    return isDue ? group.filter((server) => server === this.#cluster.leader) : [];
+    };
+    return yield* this.calm.persist(members, { listBehind, index });
   }
 }
 

@@ -1,36 +1,66 @@
 /**
  * A scenario is a row of faults, each of which waits for the effect of the one before. It aims at a kind
- * of situation. Each begins with a leader that is cut off, takes commands, and is deposed.
+ * of situation. Those of this file begin with a leader that is cut off, takes commands, and is deposed.
  */
 import type { Cluster, Scenario, Steps } from "./cluster.ts";
+import { provokeCampaign } from "./held-campaign.ts";
+import { replaceVoters } from "./members.ts";
 import { happens } from "./rates.ts";
 import type { Server } from "./server.ts";
-import { FAULTY_WAITS, waitBusily } from "./traffic.ts";
+import { disturbTransfer } from "./snapshots.ts";
+import { COMMIT, ELECTION, REPAIR, waitFor } from "./traffic.ts";
 
-/** In waits: long enough for an election with a few split votes. */
-const ELECTION = 40;
-/** In waits: long enough for a leader to repair a short log. */
-const REPAIR = 14;
-/** In waits: long enough for one commit. */
-const COMMIT = 5;
+type Play = (scenario: Scenario) => Steps;
 
 /** Plays one scenario, and leaves the network whole. */
-export function* playScenario(cluster: Cluster): Steps {
-  const { network, servers, random, rates } = cluster;
-  const scenario: Scenario = {};
-  cluster.scenario = scenario;
-  network.heal();
-  yield* cluster.start(servers);
-  yield* waitFor(cluster, REPAIR);
-
-  // Only with five servers can a majority replace entries that a follower has acknowledged.
-  if (servers.length === 5 && happens(random, 70)) yield* replyToNextReign(cluster, scenario);
-  else if (rates.tear > 0) yield* replaceAfterSearch(cluster);
-  else yield* readFromDeposed(cluster);
-
-  network.release();
-  network.heal();
+export function* playScenario(cluster: Cluster, play: Play): Steps {
+  cluster.sequel = undefined;
+  cluster.scenario = {};
+  yield* play(cluster.scenario);
+  cluster.network.release();
+  cluster.network.heal();
   cluster.scenario = undefined;
+}
+
+/** A scenario that begins with a whole cluster. */
+export function chooseScenario(cluster: Cluster): Play {
+  const { network, servers, random, rates, settings } = cluster;
+  return function* (scenario) {
+    network.heal();
+    yield* cluster.start(servers);
+    yield* waitFor(cluster, REPAIR);
+
+    const mayReplace =
+      servers.length > 3 && settings.voters === undefined && settings.witnesses.length === 0;
+    if (cluster.usesPreVotes && happens(random, 60)) yield* provokeCampaign(cluster, scenario);
+    else if (cluster.isOffered("compact") && happens(random, 35))
+      yield* disturbTransfer(cluster, scenario);
+    else if (cluster.isOffered("members") && mayReplace && happens(random, 25))
+      yield* replaceVoters(cluster);
+    // Only with five servers can a majority replace entries that a follower has acknowledged.
+    else if (servers.length === 5 && happens(random, 70))
+      yield* replyToNextReign(cluster, scenario);
+    else if (rates.tear > 0) yield* replaceAfterSearch(cluster);
+    else yield* readFromDeposed(cluster);
+  };
+}
+
+/**
+ * A voter has crashed with a vote that this candidate has not asked for. The candidate now asks,
+ * with a log that the others have left behind. The voter must compare the logs all the same.
+ */
+export function* askByOldVote(
+  cluster: Cluster,
+  scenario: Scenario,
+  candidate: Server,
+  voter: Server,
+): Steps {
+  const { term } = candidate;
+  yield* cluster.restart([candidate]);
+  cluster.network.split([candidate, voter]);
+  scenario.favourite = candidate;
+  yield* waitFor(cluster, ELECTION, () => candidate.term > term);
+  yield* waitFor(cluster, COMMIT);
 }
 
 /** A deposed leader gets a read after its successor has committed. It must not serve that alone. */
@@ -88,7 +118,7 @@ function* replyToNextReign(cluster: Cluster, scenario: Scenario): Steps {
   const helper = random.pick(cluster.others(old, friend, successor));
   network.split([successor]);
   scenario.favourite = old;
-  scenario.onLeader = () => {
+  scenario.leads = () => {
     network.split([old, helper]);
     network.release();
     cluster.burst = 1;
@@ -105,9 +135,4 @@ function isUpToDate({ leader, logs }: Cluster, server: Server): boolean {
 /** Whether the leader has sent an entry of its own term. */
 function hasAppended({ leader, leaderTerm, logs }: Cluster): boolean {
   return leader.entries.get(logs.lastIndex) === leaderTerm;
-}
-
-function* waitFor(cluster: Cluster, waits: number, isDone = () => false): Steps {
-  const end = Math.min(cluster.now + waits, FAULTY_WAITS);
-  while (cluster.now < end && !isDone()) yield* waitBusily(cluster);
 }

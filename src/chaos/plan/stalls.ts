@@ -17,7 +17,7 @@ const PATIENT_SECONDS = 5;
 const SIMULATED_PATIENCE = 5 * PATIENCE;
 
 /** A leader that has kept its term for so many waits and requests has had its chance. */
-const STEADY_WAITS = 200;
+export const STEADY_WAITS = 200;
 const STEADY_REQUESTS = 30;
 /** So many elections that all voters have answered at once cannot all be split by chance. */
 const PROMPT_CAMPAIGNS = 20;
@@ -25,6 +25,16 @@ const PROMPT_CAMPAIGNS = 20;
 const MIN_WAITS_PER_TERM = 3;
 /** After so many terms, their pace is known. */
 const HASTY_TERMS = 60;
+
+/** A busy machine keeps leaders from being elected. It does not depose so many that had prompt replies. */
+const FAIR_TENURES = 20;
+/** In waits. On a busy machine, one wait may outlast an election timeout. */
+const FAIR_DISTANCE = 5;
+/** A server that works has replied to one of so many requests. */
+const IGNORED_REQUESTS = 100;
+/** With slow timeouts, the user should not wait longer to learn that no leader lasts. */
+const STARVED_SECONDS = 30;
+const STARVED_TERMS = 5;
 
 /** So many further entries cannot all be empty ones, or too new for an inspection. */
 const AHEAD = 20;
@@ -51,27 +61,84 @@ export function diagnoseIdleness(
   behind: readonly Server[],
   goal = 0,
 ): Stall | typeof STARVED | undefined {
+  const result = diagnose(cluster, watch, behind, goal);
+  if (result !== STARVED || cluster.settings.clock === "real") return result;
+  // No machine can be too busy for a simulated clock.
+  return describeUnrest(cluster, watch);
+}
+
+/** Whether many terms have passed in too few waits. */
+export function isHasty(waits: number, terms: number): boolean {
+  return terms >= HASTY_TERMS && waits < MIN_WAITS_PER_TERM * terms;
+}
+
+function diagnose(
+  cluster: Cluster,
+  watch: Watch,
+  behind: readonly Server[],
+  goal: number,
+): Stall | typeof STARVED | undefined {
   if (watch.group.some((server) => server.isAwaited)) return undefined;
   const { since, terms, longestTenure } = watch.idleness;
   const waits = cluster.now - since;
-  const isHasty = waits < MIN_WAITS_PER_TERM * terms;
-  if (isHasty && terms >= HASTY_TERMS) return STARVED;
-  if (waits < Math.max(PATIENCE, BACK_OFF * since)) return undefined;
+  if (isHasty(waits, terms)) return STARVED;
+  const isRestless = terms >= STARVED_TERMS && !(longestTenure && isSteady(longestTenure));
+  if (waits < Math.max(PATIENCE, BACK_OFF * since))
+    return isRestless && watch.idleSeconds > STARVED_SECONDS ? STARVED : undefined;
   const mayHang = cluster.settings.clock === "real" && waits < SIMULATED_PATIENCE;
   if (mayHang && watch.idleSeconds < PATIENT_SECONDS) return undefined;
 
   const [first] = behind;
   if (first !== undefined && behind.every(({ applied }) => applied >= goal + AHEAD))
     return describeOldState(first);
-  if (isHasty) return STARVED;
+  if (watch.group.length === 1) return describeSoleVoter(watch.group[0] as Server, waits);
+  if (waits < MIN_WAITS_PER_TERM * terms) return STARVED;
   if (longestTenure === undefined) return diagnoseElections(watch, waits);
-  if (!isSteady(longestTenure)) return diagnoseSilence(cluster, watch, longestTenure);
+  if (!isSteady(longestTenure))
+    return (
+      diagnoseTenures(cluster, watch, behind) ?? diagnoseSilence(cluster, watch, longestTenure)
+    );
   return diagnoseTenure(cluster, watch, longestTenure, behind);
 }
 
 function describeOldState(server: Server): Stall {
   const text = `${server.name} has applied up to index ${server.applied}. Its state shows no command that was proposed after the faults`;
   return { name: "StateShowsCommands", server, text };
+}
+
+function describeSoleVoter(server: Server, waits: number): Stall {
+  const text = `${server.name} was the only voter, and ran no new command in ${counted(waits, "wait")}`;
+  return { name: "MajorityCommits", server, text };
+}
+
+function describeUnrest({ now }: Cluster, { idleness, group }: Watch): Stall {
+  const { since, terms, tenures, lastCandidate } = idleness;
+  const what = `${counted(terms, "term")} and ${counted(tenures.length, "leader")}`;
+  const text = `${listNames(group)} could reach each other. In ${counted(now - since, "wait")}, they had ${what}, and made no progress`;
+  const name = tenures.length === 0 ? "MajorityElects" : "LeaderLasts";
+  return { name, server: lastCandidate ?? (group[0] as Server), text };
+}
+
+/** No leader has lasted. That is the Raft's fault if the servers were alive all the time. */
+function diagnoseTenures(
+  cluster: Cluster,
+  watch: Watch,
+  behind: readonly Server[],
+): Stall | undefined {
+  const { group, idleness } = watch;
+  const deaf = behind.find((it) => (idleness.ignored.get(it) ?? 0) >= IGNORED_REQUESTS);
+  if (deaf !== undefined) {
+    const text = `${deaf.name} got ${counted(idleness.ignored.get(deaf) ?? 0, "request")} of ${counted(idleness.tenures.length, "leader")}, and answered none`;
+    return { name: "FollowerAnswers", server: deaf, text };
+  }
+
+  // Each new leader gets a command with the next step.
+  const isFair = ({ since, prompt }: Tenure, at: number, all: readonly Tenure[]) =>
+    since - (all[at - 1]?.since ?? -Infinity) >= FAIR_DISTANCE &&
+    2 * prompt.size > group.length &&
+    behind.every((it) => prompt.has(it));
+  const isStall = idleness.tenures.filter(isFair).length >= FAIR_TENURES;
+  return isStall ? describeUnrest(cluster, watch) : undefined;
 }
 
 function isSteady({ since, until, requests }: Tenure): boolean {

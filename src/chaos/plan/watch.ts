@@ -1,3 +1,4 @@
+/** Counts what happens in a calm phase since its last progress. `stalls.ts` decides what that means. */
 import type { Cluster } from "./cluster.ts";
 import { isLeaders, type Message } from "./message.ts";
 import { NEVER, type Server } from "./server.ts";
@@ -29,6 +30,10 @@ export interface Tenure {
   readonly since: number;
   until: number;
   requests: number;
+  /** When each server has got its first request. */
+  readonly reached: Map<Server, number>;
+  /** Those that have then sent something at once. */
+  readonly prompt: Set<Server>;
 }
 
 /** The requests for votes that one server has sent without a pause, and their replies. */
@@ -44,6 +49,9 @@ export interface Idleness {
   /** By the machine's clock. */
   readonly sinceSeconds: number;
   longestTenure: Tenure | undefined;
+  readonly tenures: Tenure[];
+  /** By server: the requests of a leader that it has got since its last reply. */
+  readonly ignored: Map<Server, number>;
   terms: number;
   campaigns: number;
   /** Campaigns that each other server of the group has answered well before the next began. */
@@ -102,6 +110,7 @@ export class Watch {
     const { kind, term, isRejection } = message;
     const { now } = this.#cluster;
     this.idleness.unanswered.set(server, NEVER);
+    if (now - (this.#tenure?.reached.get(server) ?? NEVER) <= 1) this.#tenure?.prompt.add(server);
     if (kind === "campaign" && term > this.#term) {
       this.#term = term;
       this.idleness.terms++;
@@ -111,6 +120,7 @@ export class Watch {
     if (kind !== "reply") return;
     const exchanges = this.exchangesOf(server);
     exchanges.replyAt = now;
+    this.idleness.ignored.delete(server);
     if (isRejection) exchanges.rejectionAt = now;
     if (exchanges.lastRequest === "entries")
       exchanges.rejections = isRejection ? exchanges.rejections + 1 : 0;
@@ -125,6 +135,10 @@ export class Watch {
       unanswered.set(server, (unanswered.get(server) ?? 0) + 1);
     if (!isLeaders(message)) return;
 
+    const { ignored } = this.idleness;
+    if (message.term >= server.term) ignored.set(server, (ignored.get(server) ?? 0) + 1);
+    if (message.term === this.#tenure?.term)
+      this.#tenure.reached.getOrInsert(server, this.#cluster.now);
     const exchanges = this.exchangesOf(server);
     exchanges.requestAt = this.#cluster.now;
     const request = kind === "snapshot" ? kind : entries.length > 0 ? "entries" : "heartbeat";
@@ -142,8 +156,11 @@ export class Watch {
   #noteRequest(leader: Server, term: number): void {
     const { now } = this.#cluster;
     if (term < (this.#tenure?.term ?? 0)) return;
-    if (term !== this.#tenure?.term)
-      this.#tenure = { leader, term, since: now, until: now, requests: 0 };
+    if (term !== this.#tenure?.term) {
+      const exchanges = { requests: 0, reached: new Map(), prompt: new Set([leader]) };
+      this.#tenure = { leader, term, since: now, until: now, ...exchanges };
+      this.idleness.tenures.push(this.#tenure);
+    }
     const tenure = this.#tenure;
     tenure.until = now;
     tenure.requests++;
@@ -183,6 +200,8 @@ export class Watch {
       since: this.#cluster.now,
       sinceSeconds: this.#readSeconds(),
       longestTenure: undefined,
+      tenures: [],
+      ignored: new Map(),
       terms: 0,
       campaigns: 0,
       promptCampaigns: 0,

@@ -2,20 +2,22 @@
 import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { resolve } from "node:path";
 import { CheckThread } from "../../../trace-check/index.ts";
+import { Schedule } from "../../chaos/schedule.ts";
 import { chooseBudget, Seeds } from "../../chaos/seeds.ts";
 import { ClientLines, serveClient } from "../../chaos/serve.ts";
 import { ClientMistake, readSettings, type Settings } from "../../chaos/settings.ts";
-import { ChaosTest } from "../../chaos/test.ts";
+import { ChaosTest, type Ending } from "../../chaos/test.ts";
 import { createMarker } from "../../support/keep-whole.ts";
 import { parseCheckArguments } from "../check/arguments.ts";
 import { checkAndReport, checkCommand } from "../check/check.ts";
 import { badInput, type Command, type CommandIo, EXIT, type ExitCode } from "../command.ts";
 import type { Help } from "../help.ts";
 import { parseWords } from "../option-table.ts";
-import { parseDuration } from "../options.ts";
 import { respell } from "../spellings.ts";
 import { tuneV8 } from "../tune-v8.ts";
-import { describeEnding } from "./ending.ts";
+import { describeGreen } from "./green.ts";
+import { describeRed } from "./red.ts";
+import { readVariables } from "./variables.ts";
 import { Waves } from "./waves.ts";
 
 const HELP: Help = {
@@ -37,9 +39,6 @@ test, and loggers/chaos-protocol.md has the lines.`,
   exitCodes: `0 the test is green; 1 it is red; 2 an option or a line is wrong, or a trace is
 malformed.`,
 };
-
-/** A library may take many seconds to shut down on a busy machine. */
-const STEP_SECONDS = 60;
 
 export const chaosPlanCommand: Command = {
   name: "chaos-plan",
@@ -79,30 +78,31 @@ function reply(line: string): void {
 
 async function serveNetwork(settings: Settings, lines: ClientLines): Promise<ExitCode> {
   const seeds = new Seeds(chooseBudget(undefined, String(settings.networkSeed), undefined));
-  const test = new ChaosTest({ settings, seeds, mapping: [], folder: null });
+  const test = new ChaosTest({ settings, schedule: new Schedule(settings, seeds, undefined) });
   await serveClient(test, lines, reply, Infinity);
-  if (test.problem !== undefined) throw badInput(test.problem.text);
+  // Its one run never ends, so the end of the test is no mishap.
+  const mishap = (await test.end()).mishaps.find(({ name }) => name !== "TakesAllSteps");
+  if (mishap !== undefined) throw badInput(mishap.details ?? `${mishap.text}.`);
   return EXIT.holds;
 }
 
-async function serveTest(settings: Settings, lines: ClientLines, io: CommandIo): Promise<ExitCode> {
-  const { LOCKSTEP_SEEDS, LOCKSTEP_FOR, LOCKSTEP_STEP_SECONDS, LOCKSTEP_TRACES } = io.env;
-  const seconds = parseDuration("LOCKSTEP_FOR", LOCKSTEP_FOR || undefined) ?? undefined;
-  const seeds = new Seeds(chooseBudget(settings.runs, LOCKSTEP_SEEDS, seconds, settings.clock));
-  const stepSeconds =
-    parseDuration("LOCKSTEP_STEP_SECONDS", LOCKSTEP_STEP_SECONDS || undefined) ?? STEP_SECONDS;
-  const traces = LOCKSTEP_TRACES || "traces";
-  const given = parseCheckArguments([...respell(settings.check, checkCommand.options), traces]);
+async function serveTest(own: Settings, lines: ClientLines, io: CommandIo): Promise<ExitCode> {
+  const { seeds, replays, stepSeconds, shrinkSeconds, traces, keepsAll } = readVariables(
+    io.env,
+    own,
+  );
+  const given = parseCheckArguments([...respell(own.check, checkCommand.options), traces]);
+  const settings = { ...own, allowed: [...own.allowed, ...given.allow] };
 
   tuneV8();
   mkdirSync(traces, { recursive: true });
   const folder = mkdtempSync(resolve(traces, "chaos-"));
   const options = { ...given, paths: [folder] };
   const mapping = [...(options.mapping ?? []), ...options.read];
-  const test = new ChaosTest({ settings, seeds, mapping, folder, keepsTraces: !!LOCKSTEP_TRACES });
+  const schedule = new Schedule(settings, seeds, replays);
   using thread = settings.clock === "real" ? undefined : new CheckThread();
 
-  // The report follows the reason of a red test, which is known only at the end.
+  // The report follows the stack of an error, which is known only at the end.
   let report = "";
   const keep = (text: string) => {
     report += text;
@@ -114,18 +114,31 @@ async function serveTest(settings: Settings, lines: ClientLines, io: CommandIo):
     verbatim: keep,
     unbroken: { stdout: keep, stderr: keep },
   };
+  let ending: Ending | undefined;
   const checked = await checkAndReport(options, held, async (_, check) => {
-    const waves = new Waves(options, { ...check, thread });
-    test.checks.check = (files) => waves.check(files);
-    await serveClient(test, lines, reply, stepSeconds).finally(() => test.end());
-    test.checks.explainFirst(waves.findFirstRed());
-    return waves.combine();
+    const judge = new Waves(options, { ...check, thread });
+    const test = new ChaosTest({
+      settings,
+      schedule,
+      traces: { folder, mapping, judge, keepsAll, shrinkSeconds },
+    });
+    try {
+      await serveClient(test, lines, reply, stepSeconds);
+    } finally {
+      ending = await test.end();
+    }
+    return judge.combine();
   });
 
-  const { isGreen, before, after } = describeEnding(test, settings, checked === EXIT.holds, folder);
+  // Each obligation that is not met is a line of a trace, so the check alone decides.
+  if (checked === EXIT.holds) {
+    io.stderr(createMarker([folder])(report + describeGreen(schedule.totals)));
+    if (!keepsAll) rmSync(folder, { recursive: true });
+    return checked;
+  }
+  const { before, after } = describeRed(ending, { settings, folder, replays });
   // A stack trace keeps its lines.
   (io.unbroken ?? io).stderr(before);
   io.stderr(createMarker([folder])(report + after));
-  if (isGreen && !LOCKSTEP_TRACES) rmSync(folder, { recursive: true });
-  return isGreen ? EXIT.holds : checked || EXIT.violated;
+  return checked;
 }

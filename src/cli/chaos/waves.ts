@@ -9,11 +9,11 @@ import {
   type ThreadedOptions,
   type TraceRow,
 } from "../../../trace-check/index.ts";
-import type { WaveVerdict } from "../../chaos/checks.ts";
+import type { Cause, Judge, RedTrace, WaveVerdict } from "../../chaos/judge.ts";
 import type { CheckArguments } from "../check/arguments.ts";
 import { combineResults } from "../check/combine.ts";
 
-export class Waves {
+export class Waves implements Judge {
   readonly #arguments: CheckArguments;
   readonly #results: CheckResult[] = [];
   readonly #options: ThreadedOptions;
@@ -41,9 +41,47 @@ export class Waves {
     return { red: red && findFile(red), green: green.flatMap((row) => findFile(row) ?? []) };
   }
 
-  /** The red trace that the report of all waves explains first. */
-  findFirstRed(): string | undefined {
-    return findFirstRed(this.#conclude(this.combine()))?.name;
+  listRed(): readonly RedTrace[] {
+    const result = this.#conclude(this.combine());
+    const first = findFirstRed(result);
+    return result.rows
+      .filter(({ accepted }) => !accepted)
+      .toSorted((one, other) => Number(other === first) - Number(one === first))
+      .flatMap((row) => {
+        const cause = this.#findCause(result, row);
+        return cause === undefined ? [] : [{ file: row.name, cause }];
+      });
+  }
+
+  async findAgain(file: string, wanted: Cause): Promise<Cause | undefined> {
+    // A broken rule needs no certificate, and a thread would only add its delay.
+    const skipsCertificates = wanted.rule !== "UNCERTIFIED";
+    const { thread, onVerdict, onCertificate, minimise, ...options } = this.#options;
+    const result = this.#conclude(
+      await checkPaths([file], { ...options, skipsCertificates, needsEvents: false }),
+    );
+    const [row] = result.rows;
+    const cause = row && !row.accepted ? this.#findCause(result, row) : undefined;
+    return cause?.name === wanted.name ? cause : undefined;
+  }
+
+  async putFirst(file: string): Promise<void> {
+    this.#results.unshift(await checkPaths([file], this.#options));
+  }
+
+  /** The first cause of a red row that the user does not expect. */
+  #findCause({ divergences }: CheckResult, { causes, verdict }: TraceRow): Cause | undefined {
+    const expected = (this.#arguments.expectations ?? []).flatMap(({ expects }) => expects);
+    const isNew = (it: TraceRow["causes"][number]) =>
+      ![it.name, ...nameCauses([it])].some((name) => expected.includes(name));
+    const cause = causes.find(isNew) ?? causes[0];
+    if (cause === undefined || verdict === "NOTHING TO CHECK") return undefined;
+    // A later line may be what shows that this one is wrong.
+    const evidence = divergences.find(
+      (it) => it.file === cause.file && it.line === cause.line,
+    )?.before;
+    const line = Math.max(cause.line, ...(evidence ?? []).map((it) => it.line));
+    return { name: nameCauses([cause])[0] ?? cause.name, rule: cause.name, line };
   }
 
   /** Only all runs together must cover the spec. */

@@ -3,8 +3,14 @@ import { EXPLAINED_RULES } from "../../../trace-check/report/explain/rules/index
 import { CLIENT_RULES, SAFE_RULES } from "../../../trace-check/report/explain/rules/safe-rules.ts";
 import { OUTCOME_PROPERTIES } from "../../../trace-check/violations/invariants/violation.ts";
 import { DISK_RULES } from "../../../trace-check/violations/wire/disks/rules.ts";
+import { LACK_RULES } from "../../../trace-check/violations/wire/obligation-rules.ts";
 import { HARMS, WIRE_RULES } from "../../../trace-check/violations/wire/rules.ts";
-import { CLIENT_HARMS, STALL_RULES } from "../../../trace-check/violations/wire/service-rules.ts";
+import {
+  ANSWER_RULES,
+  CLIENT_HARMS,
+  ERROR_RULES,
+  STALL_RULES,
+} from "../../../trace-check/violations/wire/service-rules.ts";
 import { code, codeList, page, table } from "./markdown.ts";
 
 function sentences(rules: Readonly<Record<string, { readonly sentence: string }>>): string {
@@ -42,6 +48,8 @@ export function rulesPage(): string {
     sentences(DISK_RULES),
     "## The chaos test",
     "[A chaos test](../chaos.md) also checks what its clients see, and that the Raft makes progress. Only `--expect` accepts a failure of these.",
-    sentences({ ...CLIENT_HARMS, ...STALL_RULES }),
+    sentences({ ...CLIENT_HARMS, ...ANSWER_RULES, ...ERROR_RULES, ...STALL_RULES }),
+    "These say that the test has not shown something. `--allow` accepts each by its name.",
+    sentences(LACK_RULES),
   );
 }

@@ -31,7 +31,9 @@ export function withLoggers(source: string, goMod = "module cases\n\ngo 1.15\n")
 /** Runs a command whose words have no spaces. The loggers find the built `lockstep.mjs`. */
 export function run(command: string, cwd: string, more: NodeJS.ProcessEnv = {}) {
   const [program = "", ...args] = command.split(" ");
-  const env = { ...process.env, LOCKSTEP: join(ROOT, "dist", "lockstep.mjs"), ...more };
+  // A red chaos test would look for a shorter run for seconds.
+  const own = { LOCKSTEP: join(ROOT, "dist", "lockstep.mjs"), LOCKSTEP_SHRINK: "0" };
+  const env = { ...process.env, ...own, ...more };
   const { status, stdout, stderr } = spawnSync(program, args, { cwd, env, encoding: "utf8" });
   return { status, output: stdout + stderr };
 }

@@ -49,6 +49,8 @@ export interface Explanation
   /** @internal */
   readonly [WRONG_VALUE]?: WrongValue;
   readonly trace: string;
+  /** In a chaos test: who has failed, if that is not `server`, such as "the test". */
+  readonly subject?: string;
   /** The Raft group, if the trace names one. */
   readonly group?: string;
   /** True if the verdict rests on messages alone. `seq` is then the number of the line. */

@@ -2,6 +2,7 @@
  * What a server has done wrong, in a few words after its name. A report begins with them. They
  * must be true of each step that breaks the rule, so they leave the details to the lines below.
  */
+import { LACK_RULES } from "../../violations/wire/obligation-rules.ts";
 
 /** By rule or property. The words for three more rules depend on the step. */
 const OF_RULE: Readonly<Record<string, string>> = {
@@ -95,6 +96,12 @@ const OF_RULE: Readonly<Record<string, string>> = {
   SnapshotIsInstalled: "stalled: it got no further than a snapshot",
   StateShowsCommands: "stalled: its state lacks the new commands",
   FollowerApplies: "stalled: it did not apply its entries",
+  LeaderLasts: "stalled: no leader lasted",
+
+  // The other obligations of a chaos test.
+  NoError: "had an error",
+  AnswerIsApplied: "acknowledged a command that no server applied",
+  ...Object.fromEntries(Object.entries(LACK_RULES).map(([name, it]) => [name, it.offence])),
 
   // Clients.
   OneHistory: "showed a client a wrong state",

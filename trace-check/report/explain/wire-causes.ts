@@ -50,7 +50,8 @@ export function nameFaults(
   all: readonly WireFinding[],
   eventAt: (at: At) => WireEvent,
 ): Pick<Explanation, "known" | "knownFault" | "further"> {
-  const identify = ({ rule, fits, at }: WireFinding) => {
+  const identify = ({ rule, fits, at, cause }: WireFinding) => {
+    if (cause !== undefined) return { knownFault: cause };
     const event = eventAt(at);
     const gotSnapshot = listSnapshotsSinceStart(facts.server(event.server), at).length > 0;
     return nameKnownFinding(fitKnownFault(facts, event, rule) ?? fits, { gotSnapshot });

@@ -12,7 +12,7 @@ import { messageData } from "../../diagnosis/call-json.ts";
 import type { LoadedTrace } from "../../read/files/traces.ts";
 import { partsOf } from "../../read/handlers/same-message.ts";
 import type { At, MessageEvent, WireEvent, WireHeader } from "../../read/wire/format.ts";
-import type { Observation } from "../../read/wire/observed.ts";
+import { OBLIGATIONS, type Observation } from "../../read/wire/observed.ts";
 import { actionOf } from "../../violations/wire/checker.ts";
 import { isPositiveReply } from "../../violations/wire/collect-replies.ts";
 import { DISK_RULES } from "../../violations/wire/disks/rules.ts";
@@ -20,7 +20,7 @@ import type { Facts } from "../../violations/wire/facts.ts";
 import type { WireFinding } from "../../violations/wire/findings.ts";
 import type { WireRule } from "../../violations/wire/rule.ts";
 import { ALL_WIRE_RULES } from "../../violations/wire/rules.ts";
-import { CLIENT_HARMS, STALL_RULES } from "../../violations/wire/service-rules.ts";
+import { CLIENT_HARMS } from "../../violations/wire/service-rules.ts";
 import { messageText } from "./calls/call-text.ts";
 import { baseExplanation, type Explanation } from "./explain.ts";
 import { describeWrite } from "./write-text.ts";
@@ -128,7 +128,8 @@ function eventText(event: WireEvent): string {
 }
 
 function describeObservation(server: string, it: Observation): string {
-  if (it.is === "stall") return `the test gave up on ${server}`;
+  if (it.is === "failure") return `the test found that ${it.name} does not hold`;
+  if (it.is === "retry") return `a client asked ${server} again to propose: ${it.id}`;
   if (it.is === "rejection") return `${server} rejected ${it.id}`;
   if (it.is === "unknown") return `${server} ended ${it.id} with an error`;
   if (it.is === "change") return `a client asked ${server} to ${it.kind} ${it.member}`;
@@ -269,6 +270,7 @@ export function explainFinding(
   const explanation: Explanation = {
     ...baseExplanation(withCauses(new Set(finding.evidence)), divergence, null, () => meaning),
     byMessages: true,
+    ...(finding.subject !== undefined && { subject: finding.subject }),
     did: `${withOwnNames(text, names)}.`,
     because: [{ name: rule, holds: false, meaning, facts: null }],
     instead: withOwnNames(instead, names),
@@ -282,7 +284,7 @@ export function explainFinding(
 }
 
 function locateRule(rule: string): string | null {
-  if (rule in STALL_RULES) return null;
+  if (OBLIGATIONS.some((name) => name === rule)) return null;
   if (rule in DISK_RULES) return `spec/extensions/PowerLoss.tla, ${rule}`;
   return `${rule in CLIENT_HARMS ? "spec/checker/ServiceHistory.tla" : "spec/checker/Wire.tla"}, ${rule}`;
 }

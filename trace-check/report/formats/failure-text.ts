@@ -38,8 +38,8 @@ const MAX_FAULTS = 4;
 
 /** What the server has done wrong, the rule, and whether the trace shows harm. */
 export function headlineOf(explanation: Explanation): string {
-  const { server, group, harm, safeDesign } = explanation;
-  const who = group === undefined ? server : `${server} of group ${group}`;
+  const { server, subject = server, group, harm, safeDesign } = explanation;
+  const who = group === undefined ? subject : `${subject} of group ${group}`;
   const offence = findOffence(explanation);
   const remarks = [
     ...(harm ? ["harm seen"] : harm === null ? ["no harm seen"] : []),

@@ -9,6 +9,8 @@ const ROUTINE = new Set([
   "nextIndex",
   "learners",
   "placeholders",
+  "the field time of the line",
+  "the field note of the line",
   "rejections",
   "pre-votes",
   "replies that promise nothing",

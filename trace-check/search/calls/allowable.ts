@@ -3,6 +3,7 @@
 import { suggestion } from "../../../src/support/suggest.ts";
 import { RULES } from "../../../src/trace/protocol/index.ts";
 import { compile } from "../../kernel/spec.ts";
+import { LACKS } from "../../read/wire/observed.ts";
 import { ACCEPTABLE_CAUSES } from "../../verdict/contract.ts";
 import { KNOWN_FAULTS } from "../../verdict/known-faults.ts";
 import { OUTCOME_PROPERTIES } from "../../violations/invariants/violation.ts";
@@ -36,15 +37,21 @@ export function allowableRules(): readonly string[] {
   return names;
 }
 
-/** The rules, the safe designs, the assumptions, and the causes of a missing certificate. */
+/** The rules, the safe designs, the assumptions, and what a certificate or a chaos test may lack. */
 export function allowableNames(): readonly string[] {
-  return [...allowableRules(), ...Object.keys(DISK_RULES), ...DESIGN_NAMES, ...ACCEPTABLE_CAUSES];
+  return [
+    ...allowableRules(),
+    ...Object.keys(DISK_RULES),
+    ...DESIGN_NAMES,
+    ...ACCEPTABLE_CAUSES,
+    ...LACKS,
+  ];
 }
 
 /** Whether it names a rule, a rule in one handler, a safe design, or what a certificate lacks. */
 export function isAllowable(name: string): boolean {
   return (
-    [...Object.keys(DISK_RULES), ...DESIGN_NAMES, ...ACCEPTABLE_CAUSES].includes(name) ||
+    [...Object.keys(DISK_RULES), ...DESIGN_NAMES, ...ACCEPTABLE_CAUSES, ...LACKS].includes(name) ||
     allowableRules().includes(omitHandler(`${name}`))
   );
 }

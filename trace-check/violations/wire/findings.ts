@@ -21,6 +21,10 @@ export interface WireFinding {
   readonly indexes?: readonly number[];
   /** The fault of a library whose shape it has. */
   readonly fits?: KnownFault | undefined;
+  /** The narrow name that a chaos test has given it, for `--expect`. */
+  readonly cause?: string | undefined;
+  /** Who has broken the rule, if that is not the event's server. */
+  readonly subject?: string | undefined;
   /** The index of the entry that the server has promised to keep, and lacks. */
   readonly lost?: number;
   /** Whether an applied command differs from its committed entry. That is harm. */

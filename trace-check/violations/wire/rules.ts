@@ -1,7 +1,8 @@
 /** The rules of spec/checker/Wire.tla, in words, and the values that each reads. */
 import { DISK_RULES } from "./disks/rules.ts";
+import { SERVICE_RULES, WIRING_RULES } from "./obligation-rules.ts";
 import type { WireRule } from "./rule.ts";
-import { CLIENT_HARMS, STALL_RULES } from "./service-rules.ts";
+import { ANSWER_RULES, CLIENT_HARMS, ERROR_RULES, STALL_RULES } from "./service-rules.ts";
 
 const MEMBERS =
   'Name the first voters in the header ("voters"), and give each entry that changes them a "configuration". ' +
@@ -224,7 +225,16 @@ export const WIRE_RULES = {
 } as const satisfies Record<string, WireRule>;
 
 /** With those for disks, and those of a chaos test. */
-export const ALL_WIRE_RULES = { ...WIRE_RULES, ...DISK_RULES, ...CLIENT_HARMS, ...STALL_RULES };
+export const ALL_WIRE_RULES = {
+  ...WIRE_RULES,
+  ...DISK_RULES,
+  ...CLIENT_HARMS,
+  ...ERROR_RULES,
+  ...WIRING_RULES,
+  ...STALL_RULES,
+  ...ANSWER_RULES,
+  ...SERVICE_RULES,
+};
 
 export type WireRuleName = keyof typeof ALL_WIRE_RULES;
 
@@ -242,5 +252,5 @@ export const HARMS: readonly string[] = [
   "OneStatePerIndex",
   "WasSent",
   ...Object.keys(CLIENT_HARMS),
-  ...Object.keys(STALL_RULES),
+  ...Object.keys({ ...ERROR_RULES, ...STALL_RULES, ...ANSWER_RULES }),
 ];

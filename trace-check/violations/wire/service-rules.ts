@@ -1,5 +1,6 @@
 /** What a chaos test demands of the service, in words. spec/checker/ServiceHistory.tla has the rules for clients. */
-import type { StallName } from "../../read/wire/observed.ts";
+import type { ObligationName, StallName } from "../../read/wire/observed.ts";
+import { OF_MESSAGES as reads } from "./obligation-rules.ts";
 import type { WireRule } from "./rule.ts";
 
 const STATE =
@@ -28,7 +29,7 @@ export const CLIENT_HARMS = {
     section: "8",
     sentence: "A rejected command must never run.",
     instead: "It should reject only a command that it has not appended.",
-    hint: "After a timeout or a lost leadership, a command may still run. Report nothing for it.",
+    hint: "After a timeout or a lost leadership, a command may still run. Report it with run.unknown.",
   },
   ReadIsFresh: {
     reads: [],
@@ -40,8 +41,6 @@ export const CLIENT_HARMS = {
   },
 } as const satisfies Record<string, WireRule>;
 
-/** The plan has found these in the messages, so a doubt about any name of a message covers them. */
-const reads = ["message", "term", "sentLog", "acknowledgements", "appliedIndex"] as const;
 const WAIT = "A step wait must last a tenth of an election timeout.";
 const PROPOSE = "The test must give the command of each step propose to its server.";
 const APPLIED = "Each server must log each command that it applies.";
@@ -102,6 +101,34 @@ export const STALL_RULES = {
     instead: "Its state machine should execute each applied command.",
     hint: `${PROPOSE} ${STATE}`,
   },
+  LeaderLasts: {
+    reads,
+    section: "5.6",
+    sentence: "Without faults, a leader must last long enough to commit.",
+    instead: "A follower should campaign only if it has heard no leader for an election timeout.",
+    hint: WAIT,
+  },
 } as const satisfies Record<StallName, WireRule>;
 
-export type ServiceRuleName = keyof typeof CLIENT_HARMS | StallName;
+/** An error may be the cause of all else that the plan finds. */
+export const ERROR_RULES = {
+  NoError: {
+    reads: [],
+    section: "",
+    sentence: "A Raft must have no uncaught error, whatever the faults are.",
+    instead: "Correct its cause. If a library has this bug, expect that error by its name.",
+  },
+} as const satisfies Record<string, WireRule>;
+
+/** The plan has compared the answers with the applied commands. */
+export const ANSWER_RULES = {
+  AnswerIsApplied: {
+    reads,
+    section: "8",
+    sentence: "An acknowledged command must be applied.",
+    instead: CLIENT_HARMS.KeepsAnswer.instead,
+    hint: `${CLIENT_HARMS.KeepsAnswer.hint} ${APPLIED}`,
+  },
+} as const satisfies Record<string, WireRule>;
+
+export type ServiceRuleName = keyof typeof CLIENT_HARMS | ObligationName;

@@ -6,12 +6,13 @@
 import { counted } from "../../../src/support/counted.ts";
 import { FormatError } from "../../../src/trace/error.ts";
 import type { At, ObservedEvent, WireEvent } from "../../read/wire/format.ts";
-import type { ChangeKind, RequestKind } from "../../read/wire/observed.ts";
+import type { ChangeKind, Observation, RequestKind } from "../../read/wire/observed.ts";
 import type { Findings } from "./findings.ts";
 import type { ServiceRuleName } from "./service-rules.ts";
 
 /** A broken rule of the protocol may be the cause, so these findings come after all of those. */
 const LAST_TERM = Number.MAX_SAFE_INTEGER;
+const MAX_CAUSES = 1000;
 
 interface Request {
   readonly id: string;
@@ -23,6 +24,8 @@ interface Request {
   /** The number of commands in its state. */
   length?: number;
 }
+
+type Failure = Extract<Observation, { is: "failure" }>;
 
 /** An answered request. */
 type Answered = Request & { readonly answered: At };
@@ -162,6 +165,7 @@ export class Service {
   readonly #histories = new Map<string, History>();
   /** By server: the last message that it has received, and the last that it has sent. */
   readonly #lastMessages = new Map<string, { received?: At; sent?: At }>();
+  #failures = 0;
 
   constructor(findings: Findings) {
     this.#findings = findings;
@@ -177,23 +181,35 @@ export class Service {
 
   /** @throws FormatError */
   take(event: ObservedEvent): void {
-    const { observation: it, file, server, at } = event;
+    const { observation: it, file, at } = event;
     const history = this.#histories.getOrInsertComputed(file, () => new History(this.#findings));
     if (it.is === "request") history.ask(it.id, it.kind, event);
     else if (it.is === "answer") history.answer(it.id, it.state, at);
     else if (it.is === "rejection") history.reject(it.id, at);
     else if (it.is === "change") history.ask(it.id, it.kind, event);
-    else if (it.is === "stall") {
-      const evidence = Object.values(this.#lastMessages.get(server) ?? {});
-      this.#findings.add({
-        rule: it.name,
-        term: LAST_TERM,
-        at,
-        evidence,
-        text: it.text,
-        isConsequence: true,
-      });
-    }
+    else if (it.is === "failure") this.#fail(it, event);
+  }
+
+  /** Whether a chaos test has written a cause of its own. It needs no message. */
+  get hasFailure(): boolean {
+    return this.#failures > 0;
+  }
+
+  #fail({ name, text, cause, subject }: Failure, { server, at }: ObservedEvent): void {
+    const evidence = Object.values(this.#lastMessages.get(server) ?? {});
+    // The findings keep one of each rule in each term, and an expected error must hide no other.
+    const term = cause === undefined ? LAST_TERM : LAST_TERM - MAX_CAUSES + this.#failures;
+    this.#failures++;
+    this.#findings.add({
+      rule: name,
+      term,
+      at,
+      evidence,
+      text,
+      cause,
+      subject,
+      isConsequence: true,
+    });
   }
 
   end(): void {

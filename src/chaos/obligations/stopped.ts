@@ -1,6 +1,6 @@
 /** Notices a server that works on after its step `stop`. Its restart would then test nothing. */
-import { isLeaders, type Message } from "./plan/message.ts";
-import type { Server } from "./plan/server.ts";
+import { isLeaders, type Message } from "../plan/message.ts";
+import type { Server } from "../plan/server.ts";
 
 /** One campaign may have begun before the stop, in a thread that was slow. */
 const MAX_CAMPAIGNS = 1;
