@@ -36,7 +36,7 @@ export interface Header {
   /** Whether the voters may change by an entry that is not logged. */
   readonly votersChange: boolean;
   /** The kinds of writes that its lines log. Undefined if they log none. */
-  readonly stores: readonly Store[] | undefined;
+  readonly stores?: readonly Store[] | undefined;
 }
 
 /** Reads the headers, which must all be equal, and gives the servers their numbers. */

@@ -15,7 +15,7 @@ const RUNS = chooseCount({ daily: 4, long: 24, soak: 120 });
 function play(words: readonly string[], firstSeed = 1) {
   const folder = makeTemporaryFolder();
   const env = { LOCKSTEP_SEEDS: `${firstSeed}-${RUNS}`, LOCKSTEP_TRACES: folder };
-  const result = run(["node", "play.mjs", ...words].join(" "), import.meta.dirname, env);
+  const result = run(["node", "play.ts", ...words].join(" "), import.meta.dirname, env);
   const read = (file: string) => readFileSync(file, "utf8").trimEnd().split("\n");
   const traces = globSync(join(folder, "*/*.ndjson")).map((file) =>
     read(file).map((line): Line => JSON.parse(line)),

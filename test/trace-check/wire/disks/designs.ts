@@ -1,4 +1,4 @@
-/** The designs of queued-raft.mjs. */
+/** The designs of queued-raft.ts. */
 
 /** Each safe design, with the assumptions that it needs. */
 export const SAFE: Readonly<Record<string, readonly string[]>> = {

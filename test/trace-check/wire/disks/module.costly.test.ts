@@ -1,5 +1,5 @@
 /**
- * TLC evaluates spec/checker/WireDisks.tla on the stories, and on copies in which one write is moved or
+ * TLC evaluates spec/checker/WireDisks.tla on the twins, and on copies in which one write is moved or
  * left out. The checker must find the same rules and doubts false.
  */
 import { copyFile, readFile, writeFile } from "node:fs/promises";
@@ -21,7 +21,7 @@ import { chooseCount, SEED_OFFSET } from "../../../sample.ts";
 import type { Line } from "../../damage/correct-runs.ts";
 import { toText } from "../../suite/traces.ts";
 import { traceOf } from "../as-tla.ts";
-import { numberLines, STORIES } from "./stories.ts";
+import { numberLines, TWINS } from "./twins.ts";
 
 const COPIES = chooseCount({ daily: 1, long: 8, soak: 16 });
 
@@ -74,11 +74,11 @@ async function listFaultsByTlc(traces: readonly (readonly Line[])[]): Promise<st
 }
 
 test("the checker gives the verdicts of spec/checker/WireDisks.tla", async () => {
-  const stories = Object.values(STORIES).filter((it) => !it.isOutsideModule);
-  const traces = stories.flatMap(({ tell }, position) => {
+  const twins = Object.values(TWINS).filter((it) => !it.isOutsideModule);
+  const traces = twins.flatMap(({ write }, position) => {
     const random = new Random(SEED_OFFSET + position);
-    const copies = Array.from({ length: COPIES }, () => moveWrite(tell(true).lines, random));
-    return [tell(true).lines, tell(false).lines, ...copies];
+    const copies = Array.from({ length: COPIES }, () => moveWrite(write(true).lines, random));
+    return [write(true).lines, write(false).lines, ...copies];
   });
   const byTlc = await listFaultsByTlc(traces);
   for (const [position, lines] of traces.entries())

@@ -1,4 +1,4 @@
-/** Short traces with writes. Each tells a safe design, and its unsafe twin. */
+/** Short traces with writes. Each has a safe design, and its unsafe twin. */
 import type { Line } from "../../damage/correct-runs.ts";
 import { change, EMPTY, entry, names, type Point, Script } from "../script.ts";
 
@@ -70,7 +70,8 @@ function sendToLate(...writes: readonly Line[]): DiskScript {
   return script.serve(script.append(1, 3, 1, EMPTY, entriesOf([1, 1])), ...writes);
 }
 
-const [TERM_1, TERM_2] = [1, 2].map((term) => ({ term, vote: "" })) as [Line, Line];
+const TERM_1 = { term: 1, vote: "" };
+const TERM_2 = { term: 2, vote: "" };
 const BOTH = { first: 1, terms: [1, 1] };
 const SNAPSHOT = { snapshot: 2, snapshotTerm: 2 };
 const voters = (digits: string) => ({ configuration: { voters: names(digits) } });
@@ -82,27 +83,27 @@ const ofFour = () =>
     .spread(1, "234", EMPTY, [1])
     .commit(1, 1, [1, 1]);
 
-export interface Story {
+export interface Twin {
   /** What the unsafe twin breaks, or the assumption that it needs. */
   readonly fault: string;
   /** The assumption that the safe design needs. */
   readonly allow?: string;
   /** Whether spec/checker/WireDisks.tla leaves its case out. */
   readonly isOutsideModule?: true;
-  tell(isSafe: boolean): DiskScript;
+  write(isSafe: boolean): DiskScript;
 }
 
-export const STORIES: Readonly<Record<string, Story>> = {
+export const TWINS: Readonly<Record<string, Twin>> = {
   "a vote waits for its write": {
     fault: "VoteIsStored",
-    tell(isSafe) {
+    write(isSafe) {
       const script = new DiskScript().store(1, { term: 1, vote: "n1" });
       return script.serve(script.ask(1, 2, 1), TERM_1, ...(isSafe ? [{ vote: "n1" }] : []));
     },
   },
   "a winner stores its own vote only if it needs it": {
     fault: "VoteIsStored",
-    tell(isSafe) {
+    write(isSafe) {
       const script = new DiskScript().store(1, { term: 1 });
       for (const voter of isSafe ? [2, 3] : [2])
         script.serve(script.ask(1, voter, 1), { term: 1, vote: "n1" });
@@ -112,7 +113,7 @@ export const STORIES: Readonly<Record<string, Story>> = {
   "the term comes before the vote is cleared": {
     fault: "VoteIsStored",
     allow: "VoteWasAsked",
-    tell(isSafe) {
+    write(isSafe) {
       const script = led().store(3, { term: 2, vote: "n3" });
       const writes = [{ term: 2 }, { vote: "" }];
       const ordered = isSafe ? writes : writes.toReversed();
@@ -121,7 +122,7 @@ export const STORIES: Readonly<Record<string, Story>> = {
   },
   "the term of a vote is stored with its candidate": {
     fault: "VoteWasAsked",
-    tell(isSafe) {
+    write(isSafe) {
       const script = led().store(2, { voteTerm: 1 }).store(3, { term: 2, vote: "n3" });
       const torn = isSafe ? [] : [{ voteTerm: 2 }];
       return script.serve(script.ask(3, 2, 2), { term: 2 }, ...torn, { voteTerm: 2, vote: "n3" });
@@ -129,7 +130,7 @@ export const STORIES: Readonly<Record<string, Story>> = {
   },
   "a follower stores its leader as its vote": {
     fault: "VoteIsStored",
-    tell(isSafe) {
+    write(isSafe) {
       const script = new DiskScript("12345").win(5, "4", 1).win(1, "23", 1);
       script.store(1, { first: 1, terms: [1] });
       const writes = [{ vote: isSafe ? "n1" : "" }, { first: 1, terms: [1] }];
@@ -138,7 +139,7 @@ export const STORIES: Readonly<Record<string, Story>> = {
   },
   "only a rejection leaves before its term is stored": {
     fault: "TermIsStored",
-    tell(isSafe) {
+    write(isSafe) {
       const script = led().spread(1, "23", EMPTY, [1]).store(3, { term: 2, vote: "n3" });
       const request = script.receive(script.ask(3, 2, 2, [1, 1]));
       script.receive(isSafe ? script.reject(request) : script.agree(request));
@@ -147,7 +148,7 @@ export const STORIES: Readonly<Record<string, Story>> = {
   },
   "a candidate stores its term before it asks": {
     fault: "CampaignIsStored",
-    tell(isSafe) {
+    write(isSafe) {
       const ballot = { term: 1, vote: "n1" };
       const script = new DiskScript().store(1, ...(isSafe ? [ballot] : []));
       return script
@@ -159,7 +160,7 @@ export const STORIES: Readonly<Record<string, Story>> = {
   "a candidate that asks before its write does not lead before it": {
     fault: "TermIsStored",
     allow: "CampaignIsStored",
-    tell(isSafe) {
+    write(isSafe) {
       const [script, ballot] = [new DiskScript(), { term: 1, vote: "n1" }];
       script.serve(script.ask(1, 2, 1), ballot).store(1, ...(isSafe ? [ballot] : []));
       return script.commit(1, 1, EMPTY);
@@ -168,7 +169,7 @@ export const STORIES: Readonly<Record<string, Story>> = {
   "such a candidate stores no later entry before a term, also after a restart": {
     fault: "TermIsStored",
     allow: "CampaignIsStored",
-    tell(isSafe) {
+    write(isSafe) {
       const script = new DiskScript();
       script.ask(1, 2, 1);
       script.restart(1).win(2, "3", 2).spread(2, "", EMPTY, [2]);
@@ -179,27 +180,27 @@ export const STORIES: Readonly<Record<string, Story>> = {
   },
   "the term comes before its entries": {
     fault: "TermCoversLog",
-    tell: (isSafe) => (isSafe ? sendToLate(TERM_1, BOTH) : sendToLate(BOTH, TERM_1)),
+    write: (isSafe) => (isSafe ? sendToLate(TERM_1, BOTH) : sendToLate(BOTH, TERM_1)),
   },
   "entries come before their term, and the reply waits for both": {
     fault: "TermIsStored",
     allow: "TermCoversLog",
-    tell: (isSafe) => sendToLate(BOTH, ...(isSafe ? [TERM_1] : [])),
+    write: (isSafe) => sendToLate(BOTH, ...(isSafe ? [TERM_1] : [])),
   },
   "an acknowledgement waits for a write that is tried again": {
     fault: "EntryIsStored",
-    tell: (isSafe) => sendToLate(TERM_1, { first: 1, terms: [1] }, ...(isSafe ? [BOTH] : [])),
+    write: (isSafe) => sendToLate(TERM_1, { first: 1, terms: [1] }, ...(isSafe ? [BOTH] : [])),
   },
   "entries are appended in their order": {
     fault: "LogHasNoGap",
-    tell(isSafe) {
+    write(isSafe) {
       const writes = [1, 2].map((first) => ({ first, terms: [1] }));
       return sendToLate(TERM_1, ...(isSafe ? writes : writes.toReversed()));
     },
   },
   "a reply without an id names how much it has stored": {
     fault: "EntryIsStored",
-    tell(isSafe) {
+    write(isSafe) {
       const script = led().spread(1, "", EMPTY, [1, 1]);
       const request = script.receive(script.append(1, 2, 1, EMPTY, entriesOf([1, 1])));
       script.store(2, { first: 1, terms: [1] });
@@ -209,7 +210,7 @@ export const STORIES: Readonly<Record<string, Story>> = {
   },
   "a leader sends entries while it writes them": {
     fault: "CommitIsStored",
-    tell(isSafe) {
+    write(isSafe) {
       const script = led();
       for (const follower of isSafe ? [2, 3] : [2])
         script.serve(script.append(1, follower, 1, EMPTY, entriesOf([1, 1])), BOTH);
@@ -218,7 +219,7 @@ export const STORIES: Readonly<Record<string, Story>> = {
   },
   "a heartbeat succeeds from memory, and no leader counts it": {
     fault: "CommitIsStored",
-    tell(isSafe) {
+    write(isSafe) {
       const script = led().spread(1, "", EMPTY, [1, 1]);
       const request = script.receive(script.append(1, 2, 1, EMPTY, entriesOf([1, 1])));
       script.serve(script.append(1, 2, 1, [2, 1])).store(2, BOTH);
@@ -228,28 +229,28 @@ export const STORIES: Readonly<Record<string, Story>> = {
   },
   "a deletion before the conflict is one write with the new entries": {
     fault: "EntryIsStored",
-    tell(isSafe) {
+    write(isSafe) {
       const changes = [{ deleteFrom: 1 }, { first: 1, terms: [1, 2] }];
       return isSafe ? replace(changes) : replace(...changes);
     },
   },
   "old entries are deleted before new ones are appended": {
     fault: "LogHasNoOldTail",
-    tell: (isSafe) =>
+    write: (isSafe) =>
       isSafe
         ? replace({ deleteFrom: 2 }, { first: 2, terms: [2] })
         : replace({ first: 2, terms: [2] }, { deleteFrom: 3 }),
   },
   "old entries are deleted from the end": {
     fault: "LogHasNoGap",
-    tell(isSafe) {
+    write(isSafe) {
       const deletions = (isSafe ? [3, 2] : [2, 3]).map((it) => ({ deleteFrom: it, deleteTo: it }));
       return replace(...deletions, { first: 2, terms: [2] });
     },
   },
   "a reply is logged after a later leader has replaced its entries": {
     fault: "EntryIsStored",
-    tell(isSafe) {
+    write(isSafe) {
       const script = new DiskScript("12345").win(1, "234", 1).spread(1, "3", EMPTY, [1]);
       script.spread(1, "", [1, 1], [1]);
       const old = script.receive(script.append(1, 2, 1, EMPTY, entriesOf([1, 1])));
@@ -261,7 +262,7 @@ export const STORIES: Readonly<Record<string, Story>> = {
   },
   "a snapshot is stored before its entries are cut": {
     fault: "EntryIsStored",
-    tell(isSafe) {
+    write(isSafe) {
       const writes = [{ snapshot: 2, snapshotTerm: 1 }, { deleteTo: 2 }];
       const script = led().spread(1, "2", EMPTY, [1, 1]).commit(1, 1, [2, 1]);
       return script.store(1, ...(isSafe ? writes : writes.toReversed()));
@@ -269,23 +270,23 @@ export const STORIES: Readonly<Record<string, Story>> = {
   },
   "a received snapshot is stored before the log is deleted": {
     fault: "EntryIsStored",
-    tell: (isSafe) =>
+    write: (isSafe) =>
       isSafe
         ? sendSnapshot(TERM_2, SNAPSHOT, { deleteFrom: 1 })
         : sendSnapshot(TERM_2, { deleteFrom: 1 }, SNAPSHOT),
   },
   "the term comes before a snapshot": {
     fault: "TermIsStored",
-    tell: (isSafe) =>
+    write: (isSafe) =>
       sendSnapshot(...(isSafe ? [TERM_2, SNAPSHOT] : [SNAPSHOT, TERM_2]), { deleteFrom: 1 }),
   },
   "a log that conflicts with a snapshot is deleted before the reply": {
     fault: "LogHasNoOldTail",
-    tell: (isSafe) => sendSnapshot(TERM_2, SNAPSHOT, isSafe ? { deleteFrom: 1 } : { deleteTo: 2 }),
+    write: (isSafe) => sendSnapshot(TERM_2, SNAPSHOT, isSafe ? { deleteFrom: 1 } : { deleteTo: 2 }),
   },
   "a learner's disk does not count": {
     fault: "CommitIsStored",
-    tell(isSafe) {
+    write(isSafe) {
       const script = new DiskScript("1234", { voters: names("123") }).win(1, "23", 1);
       script.serve(script.append(1, 4, 1, EMPTY, entriesOf([1, 1])), TERM_1, BOTH);
       script.serve(script.append(1, isSafe ? 3 : 4, 1, EMPTY, entriesOf([1, 1])), BOTH);
@@ -296,7 +297,7 @@ export const STORIES: Readonly<Record<string, Story>> = {
   },
   "a leader counts by a change of the voters that it has stored": {
     fault: "CommitIsStored",
-    tell(isSafe) {
+    write(isSafe) {
       const [script, write] = [ofFour(), { first: 2, terms: [1], ...voters("123") }];
       script.serve(script.append(1, 2, 1, [1, 1], [change(1, "123")]), write);
       return script.store(1, ...(isSafe ? [write] : [])).commit(1, 1, [2, 1]);
@@ -306,7 +307,7 @@ export const STORIES: Readonly<Record<string, Story>> = {
     fault: "CommitIsStored",
     allow: "hiddenChange",
     isOutsideModule: true,
-    tell(isSafe) {
+    write(isSafe) {
       const [script, write] = [ofFour(), { first: 2, terms: [1] }];
       script.serve(script.append(1, 2, 1, [1, 1], [entry(1)]), write);
       const own = isSafe ? [write, { first: 3, terms: [1], ...voters("123") }] : [];
@@ -316,7 +317,7 @@ export const STORIES: Readonly<Record<string, Story>> = {
   "a leader is elected by a change only if its write has succeeded": {
     fault: "VotersAreStored",
     allow: "hiddenChange",
-    tell(isSafe) {
+    write(isSafe) {
       // Before that, n1 has stored a change that keeps the voters.
       const script = ofFour().store(1, { first: 2, terms: [1], ...voters("1234") });
       for (const follower of [2, 3, 4])
@@ -334,13 +335,13 @@ export const STORIES: Readonly<Record<string, Story>> = {
   "a snapshot is stored with the voters of its last entry": {
     fault: "SnapshotHasVoters",
     isOutsideModule: true,
-    tell: (isSafe) =>
+    write: (isSafe) =>
       ofFour().store(1, { snapshot: 1, snapshotTerm: 1, ...voters(isSafe ? "1234" : "123") }),
   },
   "a killed process may not have logged its last write": {
     fault: "EntryIsStored",
     isOutsideModule: true,
-    tell(isSafe) {
+    write(isSafe) {
       const script = led().spread(1, "", EMPTY, [1]);
       const request = script.receive(script.append(1, 2, 1, EMPTY, [entry(1)]));
       script.restart(2).store(2, { unlogged: true });
@@ -354,7 +355,7 @@ export const STORIES: Readonly<Record<string, Story>> = {
   "after a late start, a disk may have old entries, and no new ones": {
     fault: "EntryIsStored",
     isOutsideModule: true,
-    tell(isSafe) {
+    write(isSafe) {
       const script = new DiskScript("123", { lateStart: true }).win(1, "2", 5, [7, 4]);
       script.win(1, "2", 6, [7, 4]).spread(1, "", [7, 4], [6]);
       const writes = isSafe ? [{ first: 8, terms: [6] }] : [];
@@ -364,7 +365,7 @@ export const STORIES: Readonly<Record<string, Story>> = {
   "the first entry has index 0": {
     fault: "EntryIsStored",
     isOutsideModule: true,
-    tell(isSafe) {
+    write(isSafe) {
       const script = new DiskScript("123", { firstIndex: 0 }).win(1, "2", 1, [-1, 0]);
       const write = { first: 0, terms: [1] };
       const request = script.store(1, write).append(1, 2, 1, [-1, 0], [entry(1)], -1);
@@ -374,7 +375,7 @@ export const STORIES: Readonly<Record<string, Story>> = {
   "the entries of the start need no line": {
     fault: "EntryIsStored",
     isOutsideModule: true,
-    tell(isSafe) {
+    write(isSafe) {
       const script = new DiskScript("123", { startIndex: 1 }).win(1, "2", 2, [1, 1]);
       const write = { first: 2, terms: [2] };
       const request = script.store(1, write).append(1, 2, 2, [1, 1], [entry(2)]);

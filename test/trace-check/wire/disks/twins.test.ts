@@ -1,31 +1,37 @@
 /** The rules for disks pass each safe design, and fail its twin. */
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { checkTraces } from "../../../../src/check.ts";
+import { verifyFiles } from "../../../../trace-check/run/verify-files.ts";
 import type { Line } from "../../damage/correct-runs.ts";
 import { check } from "../../reports/run-check.ts";
 import { good, saveFiles, toText } from "../../suite/traces.ts";
 import { EMPTY, entry } from "../script.ts";
-import { DiskScript, numberLines, STORIES, type Story } from "./stories.ts";
+import { DiskScript, numberLines, TWINS, type Twin } from "./twins.ts";
 
 const save = (lines: readonly Line[]) =>
   join(saveFiles({ "run.ndjson": toText({ lines }) }), "run.ndjson");
 
 /** The verdict, and then what keeps the trace red. */
-async function judge(lines: readonly Line[], options: { allow?: string[]; read?: string[] } = {}) {
+async function findVerdict(
+  lines: readonly Line[],
+  options: { allow?: string[]; read?: string[] } = {},
+) {
   const [row] = (await checkTraces(save(lines), options)).rows;
   const names = [...(row?.causes ?? []), ...(row?.assumptions ?? [])].map(({ name }) => name);
   return row?.accepted ? ["green"] : [...new Set([row?.verdict, ...names])];
 }
 
-const tell = (name: string, isSafe: boolean) =>
-  numberLines((STORIES[name] as Story).tell(isSafe).lines);
+const writeTwin = (name: string, isSafe: boolean) =>
+  numberLines((TWINS[name] as Twin).write(isSafe).lines);
 
-test.for(Object.entries(STORIES))("%s", async ([name, { fault, allow }]) => {
+test.for(Object.entries(TWINS))("%s", async ([name, { fault, allow }]) => {
   const options = { allow: allow === undefined ? [] : [allow] };
-  expect(await judge(tell(name, true), options)).toEqual(["green"]);
-  expect((await judge(tell(name, false), options))[1]).toBe(fault);
-  if (allow !== undefined) expect(await judge(tell(name, true))).toEqual(["UNCERTIFIED", allow]);
+  expect(await findVerdict(writeTwin(name, true), options)).toEqual(["green"]);
+  expect((await findVerdict(writeTwin(name, false), options))[1]).toBe(fault);
+  if (allow !== undefined)
+    expect(await findVerdict(writeTwin(name, true))).toEqual(["UNCERTIFIED", allow]);
 });
 
 const HEARTBEAT = "a heartbeat succeeds from memory, and no leader counts it";
@@ -34,14 +40,14 @@ const VOTE = "a vote waits for its write";
 
 test("the order of the lines of different servers does not matter", async () => {
   for (const isSafe of [true, false]) {
-    const [header = {}, ...lines] = tell(HEARTBEAT, isSafe);
+    const [header = {}, ...lines] = writeTwin(HEARTBEAT, isSafe);
     const sorted = lines.toSorted((one, other) => one.server.localeCompare(other.server));
-    expect(await judge([header, ...sorted])).toEqual(await judge([header, ...lines]));
+    expect(await findVerdict([header, ...sorted])).toEqual(await findVerdict([header, ...lines]));
   }
 });
 
 test("a report names the promise, and the writes before it", async () => {
-  const { stdout, exitCode } = await check(save(tell(VOTE, false)));
+  const { stdout, exitCode } = await check(save(writeTwin(VOTE, false)));
   expect(exitCode).toBe(1);
   expect(stdout).toContain("n2 votes for n1 in term 1, but its disk has no vote in that term.");
   expect(stdout).toMatch(
@@ -50,27 +56,27 @@ test("a report names the promise, and the writes before it", async () => {
 });
 
 test("a server that has stored a term must not come back below it", async () => {
-  const lines = tell(REJECTION, true);
+  const lines = writeTwin(REJECTION, true);
   const restart = lines.findIndex((line) => line.restarted);
   const stored = lines.toSpliced(restart, 0, { server: "n2", stored: { term: 2, vote: "" } });
   const plain = stored.map(({ seq, ...line }) => line);
-  expect(await judge(numberLines(plain))).toContain("staleRequestAccepted");
+  expect(await findVerdict(numberLines(plain))).toContain("staleRequestAccepted");
 });
 
 test("a declared kind that is never logged is red, and an undeclared one is not checked", async () => {
   const { lines } = good();
   const declare = (...stores: string[]) => lines.with(0, { ...lines[0], stores });
-  expect((await judge(declare("vote")))[1]).toBe("VoteIsStored");
-  expect((await judge(declare("term")))[1]).toBe("TermIsStored");
-  expect((await judge(declare("entries")))[1]).toBe("EntryIsStored");
-  expect(await judge(declare("snapshots"))).toEqual(["green"]);
+  expect((await findVerdict(declare("vote")))[1]).toBe("VoteIsStored");
+  expect((await findVerdict(declare("term")))[1]).toBe("TermIsStored");
+  expect((await findVerdict(declare("entries")))[1]).toBe("EntryIsStored");
+  expect(await findVerdict(declare("snapshots"))).toEqual(["green"]);
 });
 
 test("without lines for snapshots, a deletion from the front stands for one", async () => {
   const script = new DiskScript("123", { stores: ["term", "vote", "entries"] }).win(1, "2", 1);
   script.spread(1, "2", EMPTY, [1, 1]).commit(1, 1, [2, 1]);
-  expect(await judge(script.store(2, { deleteTo: 1 }).lines)).toEqual(["green"]);
-  expect((await judge(script.store(2, { deleteFrom: 2 }).lines))[1]).toBe("EntryIsStored");
+  expect(await findVerdict(script.store(2, { deleteTo: 1 }).lines)).toEqual(["green"]);
+  expect((await findVerdict(script.store(2, { deleteFrom: 2 }).lines))[1]).toBe("EntryIsStored");
 });
 
 test("a new process may be ahead of its lines, and a restart in one process is not", async () => {
@@ -83,27 +89,27 @@ test("a new process may be ahead of its lines, and a restart in one process is n
   const ofNewProcess = numberLines(script.lines).map((line, at) =>
     at >= restart && line.server === "n2" ? (again[at - restart] as Line) : line,
   );
-  expect(await judge(ofNewProcess)).toEqual(["green"]);
-  expect((await judge(numberLines(script.lines)))[1]).toBe("TermIsStored");
+  expect(await findVerdict(ofNewProcess)).toEqual(["green"]);
+  expect((await findVerdict(numberLines(script.lines)))[1]).toBe("TermIsStored");
 });
 
 test("a sole voter must store an entry before it applies it", async () => {
   const begin = () => new DiskScript("1").store(1, { term: 1, vote: "n1" });
   const write = { first: 1, terms: [1] };
   const applied = () => begin().store(1, write).apply(1, 1, "a");
-  expect((await judge(applied().lines))[0]).not.toBe("FAILED");
-  expect(await judge(begin().apply(1, 1, "a").store(1, write).lines)).toEqual([
+  expect((await findVerdict(applied().lines))[0]).not.toBe("FAILED");
+  expect(await findVerdict(begin().apply(1, 1, "a").store(1, write).lines)).toEqual([
     "FAILED",
     "CommitIsStored",
   ]);
-  expect(await judge(applied().store(1, { deleteFrom: 1 }).lines)).toEqual([
+  expect(await findVerdict(applied().store(1, { deleteFrom: 1 }).lines)).toEqual([
     "FAILED",
     "EntryIsStored",
   ]);
 });
 
 test("a mapping renames the field, and the messages", async () => {
-  const text = toText({ lines: tell(VOTE, false) })
+  const text = toText({ lines: writeTwin(VOTE, false) })
     .replaceAll('"stored"', '"flushed"')
     .replaceAll("voteGranted", "yes");
   const lines = text
@@ -111,19 +117,35 @@ test("a mapping renames the field, and the messages", async () => {
     .split("\n")
     .map((line): Line => JSON.parse(line));
   const read = ["line.stored=flushed", "voteGranted=yes"];
-  expect(await judge(lines, { read })).toEqual(["FAILED", "VoteIsStored"]);
+  expect(await findVerdict(lines, { read })).toEqual(["FAILED", "VoteIsStored"]);
 });
 
 test("without the header's field, the lines keep their verdict and get a note", async () => {
   for (const stores of [undefined, ["tikv-1", "tikv-2"], 3]) {
-    const [header, ...lines] = tell(VOTE, false);
+    const [header, ...lines] = writeTwin(VOTE, false);
     const own = { server: "n3", stored: "a value of the user's own" };
     const { stdout, exitCode } = await check(save([{ ...header, stores }, ...lines, own]));
     expect(exitCode).toBe(0);
     expect(stdout).toContain('the lines "stored" are not checked');
     expect(stdout).toMatch(/did not see: .*writes/);
   }
-  expect((await check(save(tell(VOTE, true)))).stdout).not.toMatch(/did not see: .*writes/);
+  expect((await check(save(writeTwin(VOTE, true)))).stdout).not.toMatch(/did not see: .*writes/);
+});
+
+test("a certificate still holds if an earlier release has ignored both fields", async () => {
+  const [header, ...lines] = good().lines;
+  const file = save([{ ...header, stores: 3 }, ...lines.map((it) => ({ ...it, stored: 7 }))]);
+  const certificate = `${file}.certificate`;
+  await check("--certificate", certificate, file);
+  const [first = "", ...moves] = readFileSync(certificate, "utf8").split("\n");
+  const spellings = ["header.ignore=stores", "line.ignore=stored"];
+  writeFileSync(
+    certificate,
+    [JSON.stringify({ ...JSON.parse(first), spellings }), ...moves].join("\n"),
+  );
+  expect(await verifyFiles([{ file }], { file: certificate })).toMatchObject([
+    { isCertified: true },
+  ]);
 });
 
 test.for<[Line, Line, string]>([
