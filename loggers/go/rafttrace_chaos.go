@@ -308,7 +308,7 @@ func (r *ChaosRun) Next() *ChaosStep {
 	}
 	step := &ChaosStep{Kind: reply[0], Server: nameOf(reply[1]), Command: reply[2], Member: nameOf(reply[3])}
 	r.received = map[string]int{}
-	clear(r.faults.turns)
+	r.faults.turns = map[int]int{}
 	if step.Kind == "start" {
 		r.writes[step.Server] = 0
 	}
