@@ -265,7 +265,9 @@ func playTogether(runs []*ChaosRun, play func(*ChaosRun)) {
 func (r *ChaosRun) play(play func(*ChaosRun), ended chan<- struct{}) {
 	defer func() {
 		if cause := recover(); cause != nil {
-			text := fmt.Sprintf("panic: %v\n%s", cause, debug.Stack())
+			// The plan names it by its first frame, which must not be this function.
+			_, frames, _ := strings.Cut(string(debug.Stack()), "\npanic(")
+			text := fmt.Sprintf("panic: %v\npanic(%s", cause, frames)
 			if r.faults.plan.isOfChild {
 				// No step has stopped this run's servers, so the next run needs a new process.
 				r.faults.plan.Lock()
@@ -577,9 +579,10 @@ func (c Chaos) playWatched(test NetworkTest, p *plan, play func(*ChaosRun)) (boo
 	return c.playAll(test, p, play), nil
 }
 
-var namesError = regexp.MustCompile(`(?im)^[^#\n]*(panic|fatal)`)
+// The plan names an error by the first words of its text.
+var namesPanic = regexp.MustCompile(`(?m)^[^#\n]*\berror_(panic|fatal|exit)`)
 
-// acceptsPanic says whether these arguments of the check, or their file of expectations, name an error of the Raft.
+// acceptsPanic says whether these arguments of the check, or their file of expectations, name a panic or an exit.
 func acceptsPanic(check []string) bool {
 	for at, argument := range check {
 		path, isFile := strings.CutPrefix(argument, "--expect=")
@@ -588,7 +591,7 @@ func acceptsPanic(check []string) bool {
 			content, _ := os.ReadFile(path)
 			argument = string(content)
 		}
-		if namesError.MatchString(argument) {
+		if namesPanic.MatchString(argument) {
 			return true
 		}
 	}

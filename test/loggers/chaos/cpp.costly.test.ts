@@ -22,8 +22,8 @@ describe.skipIf(!has("g++"))("C++", () => {
   test.for([
     ["forgets-its-vote", /VoteIsFree.*LOCKSTEP_SEEDS=\d+ /s],
     ["reads-locally", /ReadIsFresh/],
-    ["process-exits", /the process of n\d ended before its step "stop"/],
-    ["reports", /had an error:\s+planted crash/],
+    ["process-exits", /n\d had an error.*The process has ended before its step "stop"/s],
+    ["reports", /planted crash.*had an error/s],
     ["wrong-option", /offers is \["tea"\]/],
   ] as const)("%s is red", ([name, report]) => {
     const { status, output } = runCase(name, { LOCKSTEP_SEEDS: "1-48" });
@@ -40,7 +40,7 @@ describe.skipIf(!has("g++"))("C++", () => {
 
   test("a step that blocks ends the process with the report", () => {
     const { status, output } = runCase("blocks", { LOCKSTEP_STEP_SECONDS: "1" });
-    expect([status, output]).toEqual([1, expect.stringContaining("seed 1 was blocked")]);
+    expect([status, output]).toEqual([1, expect.stringContaining("was blocked (StepEnds)")]);
   });
 
   test("a call may fail, be late or be repeated, and gets only its own reply", () => {

@@ -1,6 +1,6 @@
 /** The client of the chaos test in Go. The folder go/ has the tests that this file runs. */
 import { readdirSync, readFileSync, utimesSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { describe, expect, test } from "vitest";
 import { makeTemporaryFolder } from "../../temporary.ts";
 import { has, newFolder, run, withLoggers } from "../wire/folder.ts";
@@ -58,6 +58,27 @@ describe.runIf(has("go", "version"))("the chaos test in Go", () => {
     expect(output).toContain("--- PASS: TestRepliesByCallback");
   });
 
+  test("names a panic in a goroutine, and goes on behind it once that name is expected", () => {
+    program ??= build();
+    const folder = newFolder();
+    const play = (known: string) => {
+      writeFileSync(join(folder, "known.txt"), known);
+      return run(`${program} -test.v -test.run ^TestKnownPanic$`, folder, {
+        LOCKSTEP_SEEDS: "1-3",
+      });
+    };
+    const first = play("");
+    const [name = ""] = /error_panic_the_known_bug\w*/.exec(first.output) ?? [];
+    expect([first.status, name]).toEqual([2, expect.stringContaining("_in_")]);
+    expect(first.output).not.toContain("plays the seed 3");
+    const trace = /\S+seed-2\.ndjson/.exec(first.output)?.[0] ?? "";
+    expect(readFileSync(resolve(folder, trace), "utf8")).toMatch(/the last words.*NoError/s);
+
+    const { status, output } = play(`* ${name} # it is planted`);
+    expect(status, output).toBe(0);
+    expect(output).toMatch(/plays the seed 2.*plays the seed 3.*--- PASS: TestKnownPanic/s);
+  });
+
   test("is never answered from Go's cache", () => {
     const source = withLoggers("../chaos/go", "module cases\n\ngo 1.27\n");
     // Go stores no result of a test that has read a new file, which would hide the bug.
@@ -96,7 +117,7 @@ describe.runIf(has("go", "version"))("the chaos test in Go", () => {
 
   test("fails if a process ends by itself", () => {
     const { status, output } = runTest("TestProcesses", { PLANT: "process" });
-    expect(output).toMatch(/the process of n\d ended before its step "stop"/);
+    expect(output).toMatch(/n\d had an error.*The process has ended before its step "stop"/s);
     expect(status).toBe(1);
   });
 

@@ -73,7 +73,7 @@ describe.skipIf(!has("javac", "-version"))("the chaos test in Java", { timeout: 
 
   test("an uncaught error in the process of a server is red", () => {
     const { status, output } = play("ProcessCases crash");
-    expect(output).toMatch(/had an error.*planted crash/s);
+    expect(output).toMatch(/planted crash.*had an error/s);
     expect(status).toBe(1);
   });
 });

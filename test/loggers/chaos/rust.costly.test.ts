@@ -47,7 +47,7 @@ describe.skipIf(!has("rustc"))("Rust", () => {
 
   test("a step that blocks ends the process with the report", () => {
     const { status, output } = runCase("--exact blocks", { LOCKSTEP_STEP_SECONDS: "1" });
-    expect([status, output]).toEqual([101, expect.stringContaining("seed 1 was blocked")]);
+    expect([status, output]).toEqual([101, expect.stringContaining("was blocked (StepEnds)")]);
   });
 
   test("the trace has the last line of each killed process", () => {
@@ -67,7 +67,7 @@ describe.skipIf(!has("rustc"))("Rust", () => {
       const { status, output } = runCase(`--exact planted::${name}`);
       expect([status, output]).toEqual([
         101,
-        expect.stringMatching(/had an error:.*planted crash/s),
+        expect.stringMatching(/planted crash.*had an error/s),
       ]);
     },
   );

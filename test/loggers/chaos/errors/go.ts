@@ -1,5 +1,5 @@
 /** Each place of docs/chaos.md in which a Raft in Go can have an error. */
-import { type ErrorRow, ONLY_STOPS } from "./row.ts";
+import { BLOCKED, type ErrorRow, ONLY_STOPS } from "./row.ts";
 
 // All rows have the same program, so that Go compiles it once.
 const PROGRAM = `package cases
@@ -64,7 +64,7 @@ func TestChaos(t *testing.T) {
 }
 `;
 
-const OTHER_PANIC = "panic* replacedLeaderSends # another bug";
+const OTHER_PANIC = "* error_panic_another_bug # a known bug";
 
 function toRow(place: string, says?: RegExp, env: Record<string, string> = {}): ErrorRow {
   return {
@@ -79,9 +79,6 @@ function toRow(place: string, says?: RegExp, env: Record<string, string> = {}): 
 
 const BY_THE_TEST = /^(?=.*the planted bug)(?=.*the test has reported an error)/s;
 
-const BLOCKED =
-  /was blocked (in the step "start n\d"|before its first step) for 3 seconds.*The check of its traces says/s;
-
 /** If another panic is expected, the runs play in a child process. */
 const CHILD = { CHILD: "1" };
 
@@ -94,10 +91,10 @@ export const GO: readonly ErrorRow[] = [
   toRow("a goroutine"),
   toRow("t.Error", BY_THE_TEST),
   toRow("t.Fatal", BY_THE_TEST),
-  toRow("a step that blocks", BLOCKED, { LOCKSTEP_STEP_SECONDS: "3" }),
+  toRow("a step that blocks", BLOCKED.says, BLOCKED.env),
   toRow("the test's own step", undefined, CHILD),
   toRow("a goroutine", undefined, CHILD),
   toRow("t.Fatal", BY_THE_TEST, CHILD),
   toRow("an exit", /The chaos test failed.*has ended with the code 3/s, CHILD),
-  toRow("a step that blocks", BLOCKED, { ...CHILD, LOCKSTEP_STEP_SECONDS: "3" }),
+  toRow("a step that blocks", BLOCKED.says, { ...CHILD, ...BLOCKED.env }),
 ];

@@ -1,5 +1,5 @@
 /** Each place of docs/chaos.md in which a Raft in Java can have an error. */
-import { type ErrorRow, ONLY_STOPS } from "./row.ts";
+import { BLOCKED, type ErrorRow, ONLY_STOPS } from "./row.ts";
 
 /** The code runs in each wait, because the network may lose a message. `n1` is the endpoint of that server. */
 const program = (code: string, together: number) => `
@@ -87,7 +87,6 @@ export const JAVA: readonly ErrorRow[] = [
   toRow("a thread, with two runs together", IN_THREAD, 2),
   {
     ...toRow("a step that blocks", "new CompletableFuture<Void>().join();"),
-    env: { LOCKSTEP_STEP_SECONDS: "3" },
-    says: /AssertionError.*was blocked .* for 3 seconds.*The check of its traces says/s,
+    ...BLOCKED,
   },
 ];

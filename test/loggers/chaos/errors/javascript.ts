@@ -1,7 +1,7 @@
 /** Each place of docs/chaos.md in which a Raft in JavaScript can have an error, under each runner. */
 import { join } from "node:path";
 import { ROOT } from "../../../docs/documents.ts";
-import { type ErrorRow, ONLY_STOPS } from "./row.ts";
+import { BLOCKED, type ErrorRow, ONLY_STOPS } from "./row.ts";
 
 const OPENING = `
 import { chaosTest } from "./raft-chaos.mjs";
@@ -37,10 +37,6 @@ export function listRows(runner: Runner): readonly ErrorRow[] {
   return Object.entries(PLACES).map(([place, body]) => toRow(place, body, runner));
 }
 
-const BLOCKED = {
-  env: { LOCKSTEP_STEP_SECONDS: "3" },
-  says: /was blocked (in the step "start n1"|before its first step) for 3 seconds.*The check of its traces says/s,
-};
 const SLEEPS = "Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);";
 
 /** `wrapped` is an expression with each failed write as `error`. */

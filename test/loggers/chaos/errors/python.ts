@@ -1,5 +1,5 @@
 /** Each place of docs/chaos.md in which a Raft in Python can have an error, under each runner. */
-import { type ErrorRow, ONLY_STOPS } from "./row.ts";
+import { BLOCKED, type ErrorRow, ONLY_STOPS } from "./row.ts";
 
 const OPENING = `
 import asyncio, concurrent.futures, multiprocessing, subprocess, sys, threading, unittest
@@ -69,10 +69,6 @@ asyncio.run(main())`;
 const BLOCKS = `def play(run):
     for step in run.steps():
         if step.server == "n2": threading.Event().wait()`;
-const BLOCKED = {
-  env: { LOCKSTEP_STEP_SECONDS: "3" },
-  says: /was blocked (in the step "start n\d"|before its first step) for 3 seconds.*The check of its traces says/s,
-};
 
 /** The first process ends only when the plan has stopped the run for it. */
 const inProcess = (code: string) => `def play(run):
@@ -148,6 +144,6 @@ export const PYTHON: readonly ErrorRow[] = [
       inProcess("raft_chaos.join(sys.argv[1])"),
       "no runner",
     ),
-    says: /the process of n1 ended before its step "stop"/,
+    says: /n1 had an error.*The process has ended before its step "stop"/s,
   },
 ];

@@ -19,7 +19,13 @@ export interface ErrorRow {
   readonly says?: RegExp;
 }
 
-const PLANTED = /The chaos test failed\..*had an error.*the planted bug/s;
+const PLANTED = /The chaos test failed\..*the planted bug.*had an error \(NoError\)/s;
+
+/** For a step that blocks. */
+export const BLOCKED = {
+  env: { LOCKSTEP_STEP_SECONDS: "3" },
+  says: /The chaos test failed\..*was blocked \(StepEnds\).*for\W+3\W+seconds/s,
+};
 
 /**
  * For a row that prints "a write has failed", and then wraps that failure. No Raft runs, so its

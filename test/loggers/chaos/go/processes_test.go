@@ -10,6 +10,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"sync"
 	"testing"
 	"time"
 
@@ -38,10 +39,13 @@ func post(folder string, m message) {
 	}
 }
 
-type process struct{ *rafttrace.ChaosRun }
+type process struct {
+	*rafttrace.ChaosRun
+	waiting *sync.Map
+}
 
 func serve(address string) {
-	p := process{must(rafttrace.Join(address, timeout))}
+	p := process{must(rafttrace.Join(address, timeout)), &sync.Map{}}
 	var state stored
 	if text, err := os.ReadFile(p.Server); err == nil {
 		must(0, json.Unmarshal(text, &state))
@@ -63,10 +67,18 @@ func serve(address string) {
 		size, _, _ := socket.ReadFrom(buffer)
 		must(0, json.Unmarshal(buffer[:size], &m))
 		if m.Type == "propose" {
-			go server.propose(m.Entries[0].Command.(string))
+			go p.propose(server, m.Entries[0].Command.(string))
 		} else if p.Trace.Received(p.Server, rafttrace.From(m.From, m)) == nil {
 			go server.receive(m)
 		}
+	}
+}
+
+func (p process) propose(server *server, command string) {
+	p.waiting.Store(command, true)
+	if !server.propose(command) {
+		p.waiting.Delete(command)
+		p.Refused(command)
 	}
 }
 
@@ -86,6 +98,9 @@ func (p process) send(m message) {
 
 func (p process) apply(index int, command any) {
 	_ = p.Trace.Applied(p.Server, index, command)
+	if _, isAwaited := p.waiting.LoadAndDelete(command); isAwaited {
+		p.Answered(command.(string))
+	}
 }
 
 func TestProcesses(t *testing.T) {
