@@ -49,10 +49,13 @@ describe("the schema of a handler trace", () => {
     const { tooWide, tooNarrow } = disagreements(TRACE, editsOf(header, WORDS), checkerReading);
     // These fields must fit each other, and a line without `format` is a call.
     expect(without(tooWide, /^(servers[ .]|commitQuorum = 1001|format dropped)/)).toEqual([]);
-    // The reader makes a text of any value there.
-    expect(without(tooNarrow, /^(allow|execution|replay)[ .]|= 0\.5$|^servers\.\d = 0\.5/)).toEqual(
-      [],
-    );
+    // The reader makes a text of any value there. Only a wire trace has `stores`.
+    expect(
+      without(
+        tooNarrow,
+        /^(allow|execution|replay)[ .]|= 0\.5$|^servers\.\d = 0\.5|^stores added$/,
+      ),
+    ).toEqual([]);
   });
 
   const call = {
@@ -88,7 +91,7 @@ describe("the schema of a handler trace", () => {
     // A peer must be a server of the cluster.
     expect(without(tooWide, /^state\.(next|match)Index\.\w+ added$/)).toEqual([]);
     // The reader also takes one entry without a list, and these fields in any line or message.
-    const elsewhere = /entries = \{|(seq|chaos|commit|commitTerm) added$/;
+    const elsewhere = /entries = \{|(seq|stored|chaos|commit|commitTerm) added$/;
     expect(without(without(tooNarrow, LENIENT), elsewhere)).toEqual([]);
   });
 

@@ -308,7 +308,7 @@ export class Server {
     else this.saveBallot();
     const isCandidate = () => this.role === "candidate" && this.term === term && !this.isStopped;
     this.resetTimer();
-    if (!this.is("asksBeforeWrite", "leadsBeforeWrite", "termLast")) await save();
+    if (!this.is("leadsBeforeWrite", "termLast")) await save();
     if (!isCandidate()) return;
 
     const end = { lastLogIndex: this.last, lastLogTerm: this.termAt(this.last) ?? 0 };
