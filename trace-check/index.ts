@@ -39,11 +39,13 @@ export {
   STALLS,
   type StallName,
 } from "./read/wire/observed.ts";
+export { isAboutTest, isFoundByPlan, isShortRun } from "./report/explain/chaos-causes.ts";
 export { diagnose } from "./report/explain/diagnose.ts";
 export { minimise } from "./report/explain/minimise.ts";
 export type { KnownDesign } from "./report/explain/safe-designs.ts";
 export { describeDesign, listWaivedRules } from "./report/explain/safe-designs.ts";
 export { readWords } from "./report/explain/words.ts";
+export { describeLoggedWrite } from "./report/explain/write-text.ts";
 export {
   allowedLines,
   isCoveredByProof,
@@ -81,6 +83,7 @@ export * from "./report/formats/result.ts";
 export { createPathRows, nameCauses, type TraceRow } from "./report/formats/rows.ts";
 export { sarifReport } from "./report/formats/sarif.ts";
 export * from "./report/formats/shiviz.ts";
+export type { Story, StoryRow } from "./report/formats/story.ts";
 export { PLAIN, runLines, type Style, verdictLine } from "./report/formats/summary.ts";
 export {
   type CheckReport,
@@ -90,7 +93,7 @@ export {
   summary,
   textReport,
 } from "./report/formats/text.ts";
-export { timelineOf } from "./report/formats/timeline.ts";
+export { type Remark, timelineOf } from "./report/formats/timeline.ts";
 /** @internal Its module names types of Node, which users of the package may not have. */
 export type { ThreadedOptions } from "./run/batches.ts";
 export { checkPaths } from "./run/check.ts";

@@ -154,7 +154,9 @@ export function prepareEntries({ rows, paths }: Suite, isRacy = false) {
     // A race shows in another test in each run.
     const pattern = isRacy || causes.every(({ fits }) => fits) ? "*" : writePattern(row);
     const reason = writeReason(pattern === "*" ? pattern : row.name);
-    return `${pattern}  ${nameCauses(causes).join()}  # ${reason}`;
+    // In a race, the same causes come in any order.
+    const names = isRacy ? nameCauses(causes).toSorted() : nameCauses(causes);
+    return `${pattern}  ${names.join()}  # ${reason}`;
   };
 }
 

@@ -6,7 +6,7 @@ import { PLANNED_SITUATIONS, type PlannedSituation } from "../../chaos/plan/effe
 import { OFFERS } from "../../chaos/settings.ts";
 import { counted } from "../../support/counted.ts";
 import { joined } from "../../support/text.ts";
-import { describeCount } from "../check/chaos.ts";
+import { describeCount } from "../check/chaos/situations.ts";
 
 /** The rest of the hard situations, and then what the test has shown, and what not. */
 export function describeGreen(totals: Totals): string {

@@ -6,6 +6,7 @@ import { countFaults, type Found } from "../../chaos/shorter/edits.ts";
 import type { ShortRun } from "../../chaos/shorter/search.ts";
 import type { Ending } from "../../chaos/test.ts";
 import { counted } from "../../support/counted.ts";
+import { makeRunnable, quotedAll } from "../quoted.ts";
 
 const REPEATS: Readonly<Record<Clock, string>> = {
   real: "A seed does not fix threads and timers, so the failure may need several tries.",
@@ -38,6 +39,11 @@ export function describeRed(ending: Ending | undefined, options: RedOptions) {
     `The traces and their steps are in ${options.folder}`,
     ...describeRepeats(red, options),
     ...(short ? [`To play the short run, put LOCKSTEP_REPLAY=${short.replay} there.`] : []),
+    ...(run
+      ? [
+          `To draw it: ${makeRunnable(`lockstep check --open ${quotedAll([...options.settings.check, options.folder])}`)}`,
+        ]
+      : []),
   ];
   return {
     before: `The chaos test failed.\n${details ? `${details.trimEnd()}\n` : ""}`,

@@ -42,7 +42,7 @@ import {
   parseCheckArguments,
 } from "./arguments.ts";
 import { certificateWriter } from "./certificate.ts";
-import { isOfChaosTest } from "./chaos.ts";
+import { isOfChaosTest } from "./chaos/files.ts";
 import { chooseWorkers, engineNamed, styleOf } from "./engine.ts";
 import { checkHistoryFile, HISTORY_OPTION, namesHistory } from "./history.ts";
 import { findFreeMappingFile, openMappingWriters } from "./mapping.ts";
@@ -141,7 +141,8 @@ async function writeReports(
     fileReports,
     paths: [firstPath = ""],
   } = options;
-  const context = { version: version(), style: PLAIN, isVerbose: options.isVerbose };
+  const mapping = [...(options.mapping ?? []), ...options.read];
+  const context = { version: version(), style: PLAIN, isVerbose: options.isVerbose, mapping };
   const printed = reportTo(printerOf(format, io), format, { ...context, style: styleOf(io) });
   const reports = [printed];
   const add = (report: FileReport<Format>) =>

@@ -6,6 +6,7 @@ import {
   githubReport,
   hasFailures,
   htmlReport,
+  isShortRun,
   itfText,
   jsonReport,
   junitReport,
@@ -22,7 +23,10 @@ import {
 import { badInput } from "../command.ts";
 import type { Write } from "../report-files.ts";
 import type { Format } from "./arguments.ts";
-import { addSteps, describeSituations, isOfChaosTest } from "./chaos.ts";
+import { isOfChaosTest } from "./chaos/files.ts";
+import { addFaults } from "./chaos/picture.ts";
+import { describeSituations } from "./chaos/situations.ts";
+import { readStory } from "./chaos/story.ts";
 
 /** A report that is being written. */
 export interface Report {
@@ -44,6 +48,8 @@ export interface ReportContext {
   readonly version: string;
   readonly style: Style;
   readonly isVerbose: boolean;
+  /** The entries of `--mapping` and `--read`. */
+  readonly mapping: readonly string[];
 }
 
 /** A divergence beyond these is counted in the HTML report and not drawn. */
@@ -51,7 +57,7 @@ const MAX_PICTURES = 50;
 
 export function reportTo(write: Write, format: Format, context: ReportContext): Report {
   if (format === "text") return textTo(write, context);
-  if (format === "html") return htmlTo(write);
+  if (format === "html") return htmlTo(write, context);
   if (format === "shiviz") return shivizTo(write);
   if (format === "itf") return itfTo(write);
   const ofResult = {
@@ -64,13 +70,19 @@ export function reportTo(write: Write, format: Format, context: ReportContext): 
   return { finish: (result) => write(ofResult[format](result)) };
 }
 
-function textTo(write: Write, { style, isVerbose }: ReportContext): Report {
+function textTo(write: Write, { style, isVerbose, mapping }: ReportContext): Report {
   return {
     finish: (result) => {
-      const report = textReport(addSteps(result), style, isVerbose);
+      const isChaos = isOfChaosTest(result);
+      const report = textReport(
+        result,
+        style,
+        isVerbose,
+        isChaos ? (failure, rows) => readStory(failure, mapping, rows) : undefined,
+      );
       // They say what a pass is worth. Before a failure, they would only push it off the screen.
       const isWanted = isVerbose || !hasFailures(result);
-      const situations = isWanted && isOfChaosTest(result) ? describeSituations(result) : "";
+      const situations = isWanted && isChaos ? describeSituations(result) : "";
       // A pass begins with its verdict, and a failure ends with it.
       write(hasFailures(result) ? situations + report : report + situations);
     },
@@ -97,14 +109,22 @@ export function picturesOf({
   ];
 }
 
-function htmlTo(write: Write): Report {
+function htmlTo(write: Write, { mapping }: ReportContext): Report {
   const pictured: PicturedDivergence[] = [];
   return {
     take: (checked) => {
-      if (pictured.length < MAX_PICTURES) pictured.push(...picturesOf(checked));
+      if (isShortRun(checked.loaded.trace.name)) pictured.unshift(...picturesOf(checked));
+      else if (pictured.length < MAX_PICTURES) pictured.push(...picturesOf(checked));
     },
-    finish: (result, remembered) =>
-      write(htmlReport(result, [...pictured, ...remembered].slice(0, MAX_PICTURES))),
+    finish: (result, remembered) => {
+      const shown = [...pictured, ...remembered].slice(0, MAX_PICTURES);
+      write(
+        htmlReport(
+          result,
+          shown.map((each) => addFaults(each, mapping)),
+        ),
+      );
+    },
   };
 }
 

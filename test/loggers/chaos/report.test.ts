@@ -6,7 +6,6 @@ import { checkTraces } from "../../../src/check.ts";
 import { SITUATIONS } from "../../../trace-check/index.ts";
 import { lockstepAgain } from "../../cli/program.ts";
 import { readDocument } from "../../docs/documents.ts";
-import { readBlock } from "../packages/user.ts";
 import { newFolder } from "../wire/folder.ts";
 
 const VOTES_TWICE = readDocument("docs/examples/wire-votes-twice.ndjson");
@@ -20,9 +19,11 @@ async function checkWithSteps(firstLine: string, ...options: string[]): Promise<
   return (await lockstepAgain(["check", folder, ...options])).stdout;
 }
 
-test("the steps stand between the messages, as the plan's README shows", async () => {
+test("the steps stand between the messages", async () => {
   const report = await checkWithSteps("lockstep chaos steps");
-  expect(report).toContain(`${readBlock("src/chaos/README.md", "text").join("\n")}\n  instead`);
+  expect(report).toMatch(
+    /4: sent a vote \(term 1\) to n1\n +5: \[chaos\] stop n2\n +5: restarted\n/,
+  );
   expect(report).not.toContain("hard situations");
 });
 

@@ -74,7 +74,7 @@ test("the test in JavaScript passes, and a bug gives the steps and the seed", as
   const { status, output } = run(command, folder, { LOCKSTEP_SEEDS: "1-12" });
   expect(status).toBe(1);
   expect(output).toMatch(/FAILED .*put LOCKSTEP_SEEDS=\d+ before/s);
-  expect(await explainInFull(folder)).toContain("[chaos] start n");
+  expect(await explainInFull(folder)).toContain("up to the red line");
 });
 
 describe.for([

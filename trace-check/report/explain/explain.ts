@@ -100,7 +100,6 @@ export interface Explanation
   readonly conjunct: ExplainedConjunct | null;
   /** The causes: the events that sent the received message, or changed the server's state. */
   readonly before: readonly (FileLocation & {
-    /** Left out for a step of a chaos test. */
     readonly server?: string;
     readonly text: string;
   })[];

@@ -1,6 +1,7 @@
 /** A line `stored` in words. */
 import { joined } from "../../../src/support/text.ts";
-import type { DiskChange } from "../../read/wire/stored.ts";
+import { decodeStored, STORES } from "../../kernel/read/decode-stored.ts";
+import { type DiskChange, readChange } from "../../read/wire/stored.ts";
 import { nameOf } from "../../violations/wire/logs.ts";
 import { votersText } from "../../violations/wire/members.ts";
 
@@ -8,6 +9,11 @@ import { votersText } from "../../violations/wire/members.ts";
 export function describeWrite(changes: readonly DiskChange[]): string {
   const parts = changes.flatMap(listParts).filter((it) => typeof it === "string");
   return parts.length === 0 ? "nothing" : joined(parts);
+}
+
+/** The same for the field `stored` of a line. @throws FormatError */
+export function describeLoggedWrite(stored: unknown, servers: readonly string[]): string {
+  return describeWrite(decodeStored(STORES)(stored, servers).map(readChange));
 }
 
 function listParts(change: DiskChange): (string | false | undefined)[] {

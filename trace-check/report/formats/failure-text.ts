@@ -1,4 +1,4 @@
-/** One failure or one question as text, at four lengths. */
+/** One failure or one question as text, at five lengths. */
 
 import { counted } from "../../../src/support/counted.ts";
 import { keepWhole } from "../../../src/support/keep-whole.ts";
@@ -6,6 +6,7 @@ import { withLabel } from "../../../src/support/layout.ts";
 import { joined, someOf } from "../../../src/support/text.ts";
 import { IS_SPEC_PROVED } from "../../../src/tla/engine/unproved.ts";
 import type { MalformedTrace } from "../../read/files/traces.ts";
+import { isAboutTest } from "../explain/chaos-causes.ts";
 import type { Explanation } from "../explain/explain.ts";
 import { describeOffence, type Offence } from "../explain/offences.ts";
 import { locationText } from "./certification.ts";
@@ -13,28 +14,30 @@ import { describeStep, factsOf, listDifferences } from "./failure-facts.ts";
 import { printable } from "./result.ts";
 import { countOthers, nameRule } from "./rows.ts";
 import { listSections, paragraphsOf, type ReportSection, reportSections } from "./sections.ts";
+import { type Story, storyLines } from "./story.ts";
 import { PLAIN, type Style } from "./summary.ts";
 
 /**
  * `full` is for `--verbose` and for files. `compact` is for one of several causes. `brief` is for
- * one of many, and has only the place and the advice.
+ * one of many, and has only the place and the advice. `chaos` leaves room for a story.
  */
-export type Length = "full" | "usual" | "compact" | "brief";
+export type Length = "full" | "usual" | "chaos" | "compact" | "brief";
 
 /** How a report shows one cause. */
 interface EntryOptions {
   readonly length?: Length;
   /** How many more traces have the same cause. */
   readonly others?: number;
+  /** In a chaos test, it is the section `led here`. */
+  readonly story?: Story | undefined;
 }
 
 /** A label, and its paragraphs. */
 type Part = readonly [label: string, paragraphs: readonly string[]];
 
-/** The usual length has so many earlier lines: of the evidence, the failing server, a chaos test. */
+/** The usual length has so many earlier lines: of the evidence, and of the failing server. */
 const MAX_EVIDENCE = 12;
 const MAX_OWN_STEPS = 2;
-const MAX_FAULTS = 4;
 
 /** What the server has done wrong, the rule, and whether the trace shows harm. */
 export function headlineOf(explanation: Explanation): string {
@@ -42,7 +45,7 @@ export function headlineOf(explanation: Explanation): string {
   const who = group === undefined ? subject : `${subject} of group ${group}`;
   const offence = findOffence(explanation);
   const remarks = [
-    ...(harm ? ["harm seen"] : harm === null ? ["no harm seen"] : []),
+    ...(harm ? ["harm seen"] : harm === null && !isAboutTest(explanation) ? ["no harm seen"] : []),
     ...(safeDesign && !harm ? ["fits a safe design"] : []),
   ];
   const rule = offence.kind === "wrongValue" ? "" : ` (${nameRule(explanation)})`;
@@ -72,13 +75,18 @@ function findOffence(explanation: Explanation): Offence {
 export function explanationText(
   divergence: Explanation,
   style: Style = PLAIN,
-  { length = "full", others = 0 }: EntryOptions = {},
+  { length = "full", others = 0, story }: EntryOptions = {},
 ): string {
+  const writePart = ([label, paragraphs]: Part) => {
+    if (label !== "led here") return labelled(label, paragraphs);
+    if (story) return storyLines(story);
+    return isAboutTest(divergence) ? [] : labelled(label, paragraphs);
+  };
   const parts = length === "full" ? listAllParts(divergence) : listMainParts(divergence, length);
   return [
     `${style.bad("FAILED")}  ${style.strong(headlineOf(divergence))}`,
     ...labelled("where", [keepWhole(locationText(divergence)) + countOthers(others)]),
-    ...parts.flatMap(([label, paragraphs]) => labelled(label, paragraphs)),
+    ...parts.flatMap(writePart),
     "",
   ].join("\n");
 }
@@ -139,7 +147,8 @@ function listMainParts(divergence: Explanation, length: Length): readonly Part[]
     ["step", needsSpec ? [describeStep(divergence)] : []],
     ["the spec", needsSpec ? facts.spec : []],
     ["led here", describeCauses(divergence, chooseCauses(divergence))],
-    ...["harm", "also", "instead", "design", "perhaps", "nearest", "known", "or logged"].map(take),
+    ...(length === "chaos" ? ["harm"] : ["harm", "also"]).map(take),
+    ...["instead", "design", "perhaps", "nearest", "known", "or logged"].map(take),
     ["by design", shortenAllowAdvice(divergence, take("by design")[1])],
     ["minimal", facts.minimal],
     ["replay", facts.replay],
@@ -163,11 +172,7 @@ function offerOtherReadings({ hints, allow, harm, safeDesign }: Explanation): re
 /** The causes of a wire trace are its evidence. Those of a call are only what came before. */
 function chooseCauses({ before, byMessages, server }: Explanation): Explanation["before"] {
   if (byMessages) return before.slice(-MAX_EVIDENCE);
-
-  const own = before.filter((it) => it.server === server).slice(-MAX_OWN_STEPS);
-  // Only a step of a chaos test has no server.
-  const faults = before.filter((it) => it.server === undefined).slice(-MAX_FAULTS);
-  return before.filter((it) => own.includes(it) || faults.includes(it));
+  return before.filter((it) => it.server === server).slice(-MAX_OWN_STEPS);
 }
 
 function describeCauses({ file }: Explanation, causes: Explanation["before"]): readonly string[] {

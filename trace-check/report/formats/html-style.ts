@@ -10,7 +10,7 @@ export const STYLE = `
 body { margin: 0; background: var(--paper); color: var(--ink); font: 16px/1.55 system-ui, "Segoe UI", Roboto, sans-serif; }
 main { max-width: 64rem; margin: 0 auto; padding: 2rem 1.5rem 4rem; }
 h1 { font-size: 1.75rem; line-height: 1.25; margin: 0 0 1rem; }
-h2 { font-size: 1.35rem; line-height: 1.3; margin: 0 0 0.25rem; }
+h2 { overflow-wrap: anywhere; font-size: 1.35rem; line-height: 1.3; margin: 0 0 0.25rem; }
 h3 { font-size: 1rem; margin: 1.75rem 0 0.5rem; }
 a { color: var(--arrow); }
 section { border-top: 2px solid var(--line); margin-top: 2.5rem; padding-top: 1.75rem; }
@@ -48,6 +48,11 @@ svg text { fill: var(--ink); } svg .server { font-weight: 600; font-size: 14px; 
 .message.of-last { stroke: var(--bad); stroke-width: 2.5; } .head { fill: var(--soft); } .wrong-head { fill: var(--bad); }
 .dot { fill: var(--paper); stroke: var(--ink); stroke-width: 2; } .dot.full, .half { fill: var(--ink); }
 .wrong { stroke: var(--bad); stroke-width: 4; stroke-linecap: round; fill: none; } .wrong-disc { fill: var(--paper); }
+svg .fault { fill: var(--bad-soft); fill-opacity: 0.85; stroke: var(--bad); stroke-dasharray: 4 3; }
+svg .note { fill: var(--card); fill-opacity: 0.85; stroke: var(--soft); }
+.story { list-style: none; padding: 0; margin: 0; font-size: 0.9375rem; overflow-wrap: anywhere; }
+.story li { display: flex; flex-wrap: wrap; gap: 0 1rem; padding: 0.25rem 0; border-bottom: 1px solid var(--line); }
+.story span { flex: 1 1 20rem; } .story .soft { flex: 0 0 13rem; font-variant-numeric: tabular-nums; }
 svg .wrong-label { fill: var(--bad); font-weight: 600; }
 @media (min-width: 60rem) { .picture svg { max-width: 100%; height: auto; } }
 @media (max-width: 40rem) { .told, .facts { grid-template-columns: 1fr; gap: 0.1rem; } .told dd, .facts dd { margin-bottom: 0.6rem; } }

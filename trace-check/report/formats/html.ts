@@ -7,6 +7,7 @@ import { counted, withCommas } from "../../../src/support/counted.ts";
 import { escapeXml as text } from "../../../src/support/xml.ts";
 import { coverageGaps, coverageOf } from "../../search/steps/coverage.ts";
 import type { Value } from "../../search/steps/engine.ts";
+import { isShortRun } from "../explain/chaos-causes.ts";
 import type { Explanation } from "../explain/explain.ts";
 import type { Reason } from "../explain/reasons.ts";
 import { isCoveredByProof } from "./allowed.ts";
@@ -27,6 +28,7 @@ import { groupRows } from "./row-details.ts";
 import { proposeEntries } from "./rows-text.ts";
 import { reportSections } from "./sections.ts";
 import { shortenNames, withShortNames } from "./short-names.ts";
+import { type Story, storyHtml } from "./story.ts";
 import { basisLines, countVerdicts } from "./summary.ts";
 import type { Timeline } from "./timeline.ts";
 import { legendHtml, timelineSvg } from "./timeline-svg.ts";
@@ -40,6 +42,8 @@ export interface PicturedDivergence {
    * logs come from the findings.
    */
   readonly logs?: string;
+  /** Only in a chaos test. */
+  readonly story?: Story;
 }
 
 const code = (content: string) => `<code>${text(content)}</code>`;
@@ -88,12 +92,13 @@ export function htmlReport(result: CheckResult, all: readonly PicturedDivergence
   ].join("\n");
 }
 
-/** A failure that `--expect` accepts is not the reason for a red build. */
+/** A failure that `--expect` accepts is not the reason for a red build. A short run is easiest to read. */
 function putUnexpectedFirst(all: readonly PicturedDivergence[], { rows }: CheckResult) {
   const places = rows.flatMap(({ accepted, causes }) => (accepted ? [] : causes.slice(0, 1)));
   const isRed = ({ divergence: { file, line } }: PicturedDivergence) =>
     Number(places.some((it) => it.file === file && it.line === line));
-  return all.toSorted((a, b) => isRed(b) - isRed(a));
+  const isShort = ({ divergence }: PicturedDivergence) => Number(isShortRun(divergence.file));
+  return all.toSorted((a, b) => isRed(b) - isRed(a) || isShort(b) - isShort(a));
 }
 
 /** The counts of the verdicts, the rows, and what the verdicts rest on. */
@@ -180,7 +185,7 @@ function uncertifiedHtml({ uncertified }: CheckResult): string {
 
 /** The section of one divergence: its reasons, its picture, and its facts. */
 function divergenceHtml(
-  { divergence, timeline, logs }: PicturedDivergence,
+  { divergence, timeline, logs, story }: PicturedDivergence,
   position: number,
 ): string {
   const { server, seq, action, file, line, kind, findings } = divergence;
@@ -188,13 +193,18 @@ function divergenceHtml(
   const id = `divergence-${position + 1}`;
   const named = `${server} #${seq} ${action} in ${file}`;
   const picture = `How ${named} came about: ${counted(timeline.dots.length, "event")} of ${counted(timeline.servers.length, "server")}. The table below says the same.`;
-  const events = timeline.dots.map(({ position, event, term, role, text: what }) => [
-    position + 1,
-    `${text(event.server)} #${event.seq}`,
-    String(term ?? ""),
-    role,
-    event.action,
-    text(what),
+  const events = timeline.dots.flatMap(({ row, position, event, term, role, text: what }) => [
+    ...(timeline.remarks ?? [])
+      .filter((it) => it.row === row)
+      .map((it) => ["", "", "", "", it.kind, text(it.text)]),
+    [
+      position + 1,
+      `${text(event.server)} #${event.seq}`,
+      String(term ?? ""),
+      role,
+      event.action,
+      text(what),
+    ],
   ]);
   const heads = ["Event", "Server", "Term", "Role", "Action", "What happened"];
   const sides = findings.map((it) => [
@@ -210,9 +220,10 @@ function divergenceHtml(
     withShortNames(sectionsHtml(divergence), short),
     logs ?? differingLogsHtml(divergence),
     "<h3>How it came about</h3>",
-    legendHtml(),
+    legendHtml(timeline),
     `<div class="picture" tabindex="0" role="region" aria-label="Picture of ${text(named)}">${timelineSvg(timeline, id, picture)}</div>`,
     `<details><summary>The same as a table</summary>${table(`The events that led to ${named}`, heads, events)}</details>`,
+    ...(story ? [storyHtml(story)] : []),
     "<h3>What it rests on</h3>",
     kind === "mismatch"
       ? table(

@@ -1,6 +1,7 @@
 /** The labelled sections of an explanation. All reports for people share them. */
 import { byNumber, counted } from "../../../src/support/counted.ts";
 import { joined } from "../../../src/support/text.ts";
+import { isFoundByPlan } from "../explain/chaos-causes.ts";
 import type { Explanation } from "../explain/explain.ts";
 import type { Reason } from "../explain/reasons.ts";
 import { describeDesign } from "../explain/safe-designs.ts";
@@ -63,6 +64,8 @@ export function listSections(
     return [`Logged as ${action}, it would ${result}`, ...left];
   });
   const { safeDesign, allow, harm } = divergence;
+  // What a chaos test has not shown may be accepted. That advice is not about logging.
+  const accepting = hints.filter((it) => isFoundByPlan(divergence) && it.includes("--allow"));
   return [
     ...section("design", safeDesign ? describeDesign(safeDesign, { hasHarm: Boolean(harm) }) : []),
     ...section(
@@ -75,14 +78,18 @@ export function listSections(
     ...section("perhaps", forgotten),
     ...section("nearest", near),
     ...section("known", divergence.known ? [divergence.known] : []),
-    ...section("or logged", hints),
-    ...section("by design", allow && !safeDesign ? [allow] : []),
+    ...section(
+      "or logged",
+      hints.filter((it) => !accepting.includes(it)),
+    ),
+    ...section("by design", [...accepting, ...(allow && !safeDesign ? [allow] : [])]),
   ];
 }
 
 /** The harm, unless the reasons have said the same. */
-function describeOtherHarm({ harm, file, because }: Explanation): readonly string[] {
+function describeOtherHarm({ harm, file, line, because, did }: Explanation): readonly string[] {
   if (!harm || because.some(({ facts }) => facts?.includes(harm.text))) return [];
+  if (harm.file === file && harm.line === line && harm.text === did) return [];
   const where = harm.file === file ? `Line ${harm.line}` : `${harm.file}:${harm.line}`;
   return [`${where} violates ${harm.rule}. ${harm.text}`];
 }

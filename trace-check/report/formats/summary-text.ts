@@ -3,6 +3,7 @@
 import { keepWhole } from "../../../src/support/keep-whole.ts";
 import { someOf } from "../../../src/support/text.ts";
 import type { Assumption } from "../../verdict/assumptions.ts";
+import { isAboutTest } from "../explain/chaos-causes.ts";
 import { allowedLines, isCoveredByProof } from "./allowed.ts";
 import { adviseOnAssumptions, describeAssumptions } from "./assumptions.ts";
 import { describeNextStep, locationText, type UncertifiedTrace } from "./certification.ts";
@@ -34,6 +35,8 @@ export interface TextOptions {
   readonly isVerbose?: boolean;
   /** Whether each cause has been explained above, with its count. */
   readonly followsCauses?: boolean;
+  /** Whether the traces are those of a chaos test, whose story needs the room. */
+  readonly isOfChaos?: boolean;
 }
 
 /** The name and its place get a short line of their own. */
@@ -75,17 +78,18 @@ export function failureSummary(result: CheckResult, options: TextOptions): strin
   const hasTraces = result.traces > 0;
   const entries = proposeEntries(result, isVerbose);
   // A brief report keeps its causes together, and has no room for a paragraph of its own.
-  const isTight = isShort && isBrief(result);
+  const isChaos = isShort && options.isOfChaos === true && result.invalid > 0;
+  const isTight = isChaos || (isShort && isBrief(result));
   const lines = [
     ...(isShort && !isTight ? offerMore(result) : []),
     ...(hasTraces ? describeUncertified(result, isVerbose, style) : []),
-    ...(hasTraces ? describeLimits(result, isVerbose) : []),
+    ...(hasTraces ? describeLimits(result, isVerbose, isChaos) : []),
     ...(hasTraces ? allowedLines(result.allowed).map(printable) : []),
     ...littleSeen(result),
     ...(isShort ? summarizeNotes(result) : []),
     ...(hasTraces ? describeExpectations(result) : []),
     ...(isShort ? listExpected(result) : []),
-    ...(isTight ? [...entries, ...offerMore(result)] : []),
+    ...(isTight ? [...entries, ...(isChaos ? offerPicture(result) : offerMore(result))] : []),
     verdictLine(result, style),
   ];
   return joinParagraphs([
@@ -103,8 +107,21 @@ function offerMore({ rows, divergences }: CheckResult): readonly string[] {
   return isShortened ? ["more: --verbose has the message, the state and more earlier steps"] : [];
 }
 
-/** What the traces have shown, and what their passes rest on. Each verdict has these lines. */
-function describeLimits(result: CheckResult, isVerbose: boolean): readonly string[] {
+function offerPicture({ divergences }: CheckResult): readonly string[] {
+  if (divergences.every(isAboutTest)) return [];
+  return ["more: --verbose explains each trace in full, and --open draws it"];
+}
+
+/**
+ * What the traces have shown, and what their passes rest on. Each verdict has these lines.
+ *
+ * @param isRedChaos such a test has ended early, so its counts say nothing
+ */
+function describeLimits(
+  result: CheckResult,
+  isVerbose: boolean,
+  isRedChaos = false,
+): readonly string[] {
   const { assumptions = [], basis } = result;
   const red = new Set(result.rows.flatMap(({ accepted, name }) => (accepted ? [] : name)));
   const rejected = result.uncertified.filter(
@@ -123,11 +140,15 @@ function describeLimits(result: CheckResult, isVerbose: boolean): readonly strin
           AFTER_PLACE,
         ),
       ];
-  return [
+  const assumed = [
     ...describeUncovered(result),
     ...named,
     ...(isVerbose ? listAssumedPasts(result) : summarizePasts(result)),
     ...(!isVerbose && (basis.undecided || basis.undecidedEntries) ? assumedLines(result) : []),
+  ];
+  if (isRedChaos) return assumed;
+  return [
+    ...assumed,
     seenLine(result, !isVerbose),
     ...listUnseen(result),
     ...testedLines(result, !isVerbose),

@@ -2,7 +2,9 @@ import { createMarker } from "../../../src/support/keep-whole.ts";
 import { IS_SPEC_PROVED, UNPROVED_FIELDS } from "../../../src/tla/engine/unproved.ts";
 import { VERIFY_BY_TLC } from "../../read/files/note.ts";
 import { coverageGaps } from "../../search/steps/coverage.ts";
+import { isShortRun } from "../explain/chaos-causes.ts";
 import { isCoveredByProof, proofWarning } from "./allowed.ts";
+import { explainChaos, type StoryReader } from "./chaos-text.ts";
 import { classifyFailure, explanationText, labelled, questionText } from "./failure-text.ts";
 import { chooseLength } from "./lengths.ts";
 import {
@@ -23,41 +25,75 @@ import { failureSummary, passText, type TextOptions } from "./summary-text.ts";
 /** The version of the JSON report. spec/report.schema.json describes its fields. */
 export const REPORT_VERSION = 1;
 
-/** The result as text for people: each cause once, then a summary. `layOut` breaks its lines. */
-export function textReport(result: CheckResult, style: Style = PLAIN, isVerbose = false): string {
+/** With `--verbose`, a story has so many rows. */
+const ALL_STORY_ROWS = 40;
+
+/**
+ * The result as text for people: each cause once, then a summary. `layOut` breaks its lines.
+ *
+ * @param readStory only for the traces of a chaos test
+ */
+export function textReport(
+  result: CheckResult,
+  style: Style = PLAIN,
+  isVerbose = false,
+  readStory?: StoryReader,
+): string {
   // A question or a note may name any of these.
   const markNames = createMarker([...result.rows.flatMap(listFiles), VERIFY_BY_TLC]);
-  return markNames(writeReport(result, style, isVerbose));
+  return markNames(writeReport(result, style, isVerbose, readStory));
 }
 
 function listFiles({ name, files = [], causes }: TraceRow): readonly string[] {
   return [name, ...files, ...causes.map(({ file }) => file)];
 }
 
-function writeReport(result: CheckResult, style: Style, isVerbose: boolean): string {
+function writeReport(
+  result: CheckResult,
+  style: Style,
+  isVerbose: boolean,
+  readStory?: StoryReader,
+): string {
   if (!hasFailures(result)) return passText(result, { style, isVerbose });
+  const explain = isVerbose ? explainEachTrace : explainEachCause;
   return [
-    ...(isVerbose ? explainEachTrace(result, style) : explainEachCause(result, style)),
+    ...explain(result, style, readStory),
     ...(result.otherFailures ?? []).map(
       ({ kind, details }) => `${labelled(kind, details).join("\n")}\n`,
     ),
     ...(isVerbose ? joinNotes(result) : []).map((note) => `note  ${note}\n`),
-    failureSummary(result, { style, isVerbose, followsCauses: true }),
+    failureSummary(result, {
+      style,
+      isVerbose,
+      followsCauses: true,
+      isOfChaos: Boolean(readStory),
+    }),
   ].join("\n");
 }
 
-function explainEachTrace(result: CheckResult, style: Style): readonly string[] {
+function explainEachTrace(
+  result: CheckResult,
+  style: Style,
+  readStory?: StoryReader,
+): readonly string[] {
   const rows = groupRows(result).flatMap((group) => group.rows);
   return [
     ...rows.flatMap((row) => row.malformed).map((fault) => questionText(fault, style)),
-    ...rows.flatMap((row) => row.divergences).map((each) => explanationText(each, style)),
+    ...rows
+      .flatMap((row) => row.divergences)
+      .map((each) => explanationText(each, style, { story: readStory?.(each, ALL_STORY_ROWS) })),
   ];
 }
 
-function explainEachCause(result: CheckResult, style: Style): readonly string[] {
+function explainEachCause(
+  result: CheckResult,
+  style: Style,
+  readStory?: StoryReader,
+): readonly string[] {
   const groups = groupRows(result)
     .filter((it) => !it.accepted && it.verdict !== "UNCERTIFIED")
-    .flatMap(({ rows }) => splitByOffence(rows));
+    .flatMap(({ rows }) => splitByOffence(rows))
+    .toSorted((one, other) => Number(other.some(isShort)) - Number(one.some(isShort)));
   const length = chooseLength(result, groups.length);
   const explain = (rows: readonly DetailedRow[]) => {
     const { malformed = [], divergences = [] } = chooseExample(rows) ?? {};
@@ -69,20 +105,33 @@ function explainEachCause(result: CheckResult, style: Style): readonly string[] 
       ...divergences.map((each) => explanationText(each, style, { length, others })),
     ];
   };
+  if (readStory) {
+    const causes = groups.flatMap((rows) =>
+      (chooseExample(rows)?.divergences ?? []).map((failure) => ({ failure, rows })),
+    );
+    const questions = groups.filter((rows) => !causes.some((it) => it.rows === rows));
+    return [...explainChaos(causes, style, readStory), ...questions.flatMap(explain)];
+  }
+
   const entries = groups.flatMap(explain);
   // Each entry ends its last line, so they stand without blank lines between them.
   return length === "brief" ? [entries.join("")] : entries;
 }
 
-/** Harm says most, and must not hide behind a trace without it. */
+function isShort({ name, accepted }: DetailedRow): boolean {
+  return !accepted && isShortRun(name);
+}
+
+/** A chaos test's short run is easiest to read. Otherwise harm says most. */
 function chooseExample(rows: readonly DetailedRow[]): DetailedRow | undefined {
-  return rows.find(({ divergences }) => divergences[0]?.harm) ?? rows[0];
+  return rows.find(isShort) ?? rows.find(({ divergences }) => divergences[0]?.harm) ?? rows[0];
 }
 
 /** The red trace that the text report explains first. */
 export function findFirstRed(result: CheckResult): DetailedRow | undefined {
-  const group = groupRows(result).find(({ accepted }) => !accepted);
-  return group && chooseExample(splitByOffence(group.rows)[0] ?? []);
+  const red = groupRows(result).filter(({ accepted }) => !accepted);
+  const short = red.flatMap(({ rows }) => rows).find(isShort);
+  return short ?? chooseExample(splitByOffence(red[0]?.rows ?? [])[0] ?? []);
 }
 
 function splitByOffence(rows: readonly DetailedRow[]): readonly (readonly DetailedRow[])[] {

@@ -7,7 +7,7 @@ import { breakWords } from "../../../src/support/layout.ts";
 import { truncate } from "../../../src/support/text.ts";
 import { escapeXml } from "../../../src/support/xml.ts";
 import { shortenNames, withShortNames } from "./short-names.ts";
-import type { Dot, Timeline } from "./timeline.ts";
+import type { Dot, Remark, Timeline } from "./timeline.ts";
 
 /** The sizes are in pixels: the width of a server's column, and the least height of a row. */
 const COLUMN = 108;
@@ -24,6 +24,10 @@ const MAX_LETTERS = 48;
 /** An upper bound for the average width of a letter. */
 const LETTER = 7.9;
 
+/** A remark begins at the left edge, and a telephone shows so many of its letters. */
+const REMARK_LETTERS = 44;
+const REMARK_PADDING = 8;
+
 /** html-style.ts has this many colours for the bands of terms. */
 const TINTS = 4;
 
@@ -35,9 +39,17 @@ interface Layout {
   readonly labels: readonly (readonly string[])[];
   /** By row, its upper edge. One more item is the lower edge of the last row. */
   readonly tops: readonly number[];
+  /** Each with its upper edge, and the lines of its text. */
+  readonly remarks: readonly PlacedRemark[];
   readonly width: number;
   readonly height: number;
   readonly failing: number;
+}
+
+interface PlacedRemark {
+  readonly kind: Remark["kind"];
+  readonly top: number;
+  readonly lines: readonly string[];
 }
 
 const xOf = ({ column }: Pick<Dot, "column">) => LEFT + COLUMN * column + COLUMN / 2;
@@ -74,6 +86,7 @@ export function timelineSvg(timeline: Timeline, id: string, title: string): stri
     ]),
     ...dots.map(guide),
     ...arrows.map((arrow) => arrowSvg(arrow, id, layout)),
+    ...layout.remarks.map((remark) => remarkSvg(remark, width)),
     ...dots.map((dot) => dotSvg(dot, layout)),
     ...key.map(
       (line, row) =>
@@ -85,18 +98,46 @@ export function timelineSvg(timeline: Timeline, id: string, title: string): stri
 
 /** A row has room for two lines, and grows with a longer label. */
 function layoutOf(
-  { servers, dots, failing }: Timeline,
+  { servers, dots, failing, remarks: all = [] }: Timeline,
   short: ReadonlyMap<string, string>,
 ): Layout {
   const gutter = LEFT + COLUMN * servers.length;
   const labels = dots.map(({ text }) =>
     breakWords(withShortNames(text, short), MAX_LETTERS).map((it) => truncate(it, MAX_LETTERS)),
   );
-  const tops = [TOP];
-  for (const { length } of labels)
-    tops.push((tops.at(-1) ?? 0) + ROW + LINE * Math.max(0, length - 2));
+  const tops: number[] = [];
+  const remarks: PlacedRemark[] = [];
+  let top = TOP;
+  for (const [row, { length }] of labels.entries()) {
+    for (const { kind, text } of all.filter((it) => it.row === row)) {
+      const lines = breakWords(withShortNames(text, short), REMARK_LETTERS);
+      remarks.push({ kind, top, lines: lines.map((it) => truncate(it, REMARK_LETTERS)) });
+      top += LINE * lines.length + REMARK_PADDING;
+    }
+    tops.push(top);
+    top += ROW + LINE * Math.max(0, length - 2);
+  }
+  tops.push(top);
   const width = Math.ceil(gutter + 24 + LETTER * Math.max(...labels.flat().map((it) => it.length)));
-  return { gutter, labels, tops, width, failing, height: (tops.at(-1) ?? 0) + 16 };
+  const needed = remarks.length === 0 ? 0 : Math.ceil(4 * LEFT + LETTER * REMARK_LETTERS);
+  return {
+    gutter,
+    labels,
+    tops,
+    remarks,
+    width: Math.max(width, needed),
+    failing,
+    height: top + 16,
+  };
+}
+
+/** A strip across all servers. */
+function remarkSvg({ kind, top, lines }: PlacedRemark, width: number): string {
+  const height = LINE * lines.length + REMARK_PADDING - 3;
+  const spans = lines.map(
+    (it, at) => `<tspan x="${2 * LEFT}" y="${top + LINE * (at + 1)}">${escapeXml(it)}</tspan>`,
+  );
+  return `<rect x="${LEFT}" y="${top + 1}" width="${width - 2 * LEFT}" height="${height}" rx="4" class="${kind}"/><text class="remark">${spans.join(" ")}</text>`;
 }
 
 /** A band for each stretch of a server's events in one term. */
@@ -181,12 +222,16 @@ function markSvg([cx, cy]: readonly [number, number], mark: string): string {
 }
 
 /** What the marks mean, each beside its word. */
-export function legendHtml(): string {
+export function legendHtml({ remarks = [] }: Pick<Timeline, "remarks"> = {}): string {
   const center = [10, 10] as const;
   const mark = (name: string, word: string) =>
     `<li><svg width="20" height="20" viewBox="0 0 20 20" aria-hidden="true">${markSvg(center, name)}</svg>${word}</li>`;
   const line = (kind: string, word: string) =>
     `<li><svg width="30" height="20" viewBox="0 0 30 20" aria-hidden="true"><line x1="1" y1="10" x2="29" y2="10" class="message${kind}"/></svg>${word}</li>`;
+  const strip = (kind: Remark["kind"], word: string) =>
+    remarks.some((it) => it.kind === kind)
+      ? `<li><svg width="30" height="20" viewBox="0 0 30 20" aria-hidden="true"><rect x="1" y="4" width="28" height="12" rx="4" class="${kind}"/></svg>${word}</li>`
+      : "";
   return `<ul class="legend">${[
     mark("Leader", "leader"),
     mark("Candidate", "candidate"),
@@ -195,5 +240,7 @@ export function legendHtml(): string {
     line(" vote", "about a vote"),
     line("", "about entries"),
     line(" of-last", "what that event received"),
+    strip("fault", "a fault, after its line's number"),
+    strip("note", "your note"),
   ].join("")}</ul>`;
 }

@@ -21,7 +21,16 @@ export interface Dot {
   readonly role: string;
 }
 
+/** In a chaos test: a fault of the plan, or a note of the user. */
+export interface Remark {
+  /** It stands above this row. */
+  readonly row: number;
+  readonly kind: "fault" | "note";
+  readonly text: string;
+}
+
 export interface Timeline {
+  readonly remarks?: readonly Remark[];
   /** Only those that have an event in the picture. */
   readonly servers: readonly string[];
   /** All servers of the header. */
