@@ -147,12 +147,18 @@ function listMainParts(divergence: Explanation, length: Length): readonly Part[]
     ["step", needsSpec ? [describeStep(divergence)] : []],
     ["the spec", needsSpec ? facts.spec : []],
     ["led here", describeCauses(divergence, chooseCauses(divergence))],
-    ...(length === "chaos" ? ["harm"] : ["harm", "also"]).map(take),
+    ...chooseConsequences(divergence, length).map(take),
     ...["instead", "design", "perhaps", "nearest", "known", "or logged"].map(take),
     ["by design", shortenAllowAdvice(divergence, take("by design")[1])],
     ["minimal", facts.minimal],
     ["replay", facts.replay],
   ];
+}
+
+/** A chaos report has no room for a harm that `what` has said, and lists the other rules itself. */
+function chooseConsequences({ harm, did }: Explanation, length: Length): readonly string[] {
+  if (length !== "chaos") return ["harm", "also"];
+  return harm?.text === did ? [] : ["harm"];
 }
 
 function listFurtherRules({ further = [], harm }: Explanation): readonly string[] {

@@ -87,9 +87,8 @@ export function listSections(
 }
 
 /** The harm, unless the reasons have said the same. */
-function describeOtherHarm({ harm, file, line, because, did }: Explanation): readonly string[] {
+function describeOtherHarm({ harm, file, because }: Explanation): readonly string[] {
   if (!harm || because.some(({ facts }) => facts?.includes(harm.text))) return [];
-  if (harm.file === file && harm.line === line && harm.text === did) return [];
   const where = harm.file === file ? `Line ${harm.line}` : `${harm.file}:${harm.line}`;
   return [`${where} violates ${harm.rule}. ${harm.text}`];
 }

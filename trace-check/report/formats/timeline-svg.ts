@@ -119,7 +119,8 @@ function layoutOf(
   }
   tops.push(top);
   const width = Math.ceil(gutter + 24 + LETTER * Math.max(...labels.flat().map((it) => it.length)));
-  const needed = remarks.length === 0 ? 0 : Math.ceil(4 * LEFT + LETTER * REMARK_LETTERS);
+  const needed =
+    remarks.length === 0 ? 0 : Math.max(width, Math.ceil(LETTER * REMARK_LETTERS)) + 4 * LEFT;
   return {
     gutter,
     labels,

@@ -111,10 +111,11 @@ function readMessage(fields: Fields, own: Fields, direction: "sent" | "received"
   const remark = findRemark(own, MAX_DEPTH);
   const words = nameMessage(fields, own) + (remark ? ` "${truncate(remark, MAX_TEXT)}"` : "");
   const term = fields.term === undefined ? "" : ` (term ${fields.term})`;
+  const commit = isSent && fields.leaderCommit ? `, commit index ${fields.leaderCommit}` : "";
   const isRequest = /Request$|Response$/.test(type) ? type.endsWith("Request") : undefined;
   return {
     kind: remark ? "error" : type === "InstallSnapshotRequest" ? "snapshot" : "usual",
-    text: `${isSent ? "sent" : "got"} ${words}${term} ${end} ${peer}`,
+    text: `${isSent ? "sent" : "got"} ${words}${term} ${end} ${peer}${commit}`,
     shape: `${direction} ${omitNumbers(words)} ${peer}`,
     message: { isSent, peer, id: own.id ?? fields.id, isRequest, words },
   };
