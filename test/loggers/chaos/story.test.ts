@@ -47,9 +47,9 @@ test.for([true, false])(
     ]);
     const stall = { server: "b", chaos: { failed: "FollowerAnswers", text: "b was silent" } };
     const folder = writeRun([...ELECTED, ...exchanges.flat(), stall]);
-    expect(await check(folder, "--read", "Ping=AppendEntriesRequest")).toContain(
-      '1,093 times, last: got a heartbeat (term 1) from a, sent Oops "disk is closed"',
-    );
+    expect(
+      await check(folder, "--read", "Ping=AppendEntriesRequest", "--read", "Oops=ignore"),
+    ).toContain('1,093 times, last: got a heartbeat (term 1) from a, sent Oops "disk is closed"');
   },
 );
 
