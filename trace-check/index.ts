@@ -73,6 +73,7 @@ export {
   uncertifiedReport,
 } from "./report/formats/outline.ts";
 export { proposalText } from "./report/formats/proposal-text.ts";
+export type { Recap, RecapRow } from "./report/formats/recap.ts";
 export {
   lastLogsHtml,
   recordingOf,
@@ -83,7 +84,6 @@ export * from "./report/formats/result.ts";
 export { createPathRows, nameCauses, type TraceRow } from "./report/formats/rows.ts";
 export { sarifReport } from "./report/formats/sarif.ts";
 export * from "./report/formats/shiviz.ts";
-export type { Story, StoryRow } from "./report/formats/story.ts";
 export { PLAIN, runLines, type Style, verdictLine } from "./report/formats/summary.ts";
 export {
   type CheckReport,

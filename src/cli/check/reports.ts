@@ -25,8 +25,8 @@ import type { Write } from "../report-files.ts";
 import type { Format } from "./arguments.ts";
 import { isOfChaosTest } from "./chaos/files.ts";
 import { addFaults } from "./chaos/picture.ts";
+import { readRecap } from "./chaos/recap.ts";
 import { describeSituations } from "./chaos/situations.ts";
-import { readStory } from "./chaos/story.ts";
 
 /** A report that is being written. */
 export interface Report {
@@ -78,7 +78,7 @@ function textTo(write: Write, { style, isVerbose, mapping }: ReportContext): Rep
         result,
         style,
         isVerbose,
-        isChaos ? (failure, rows) => readStory(failure, mapping, rows) : undefined,
+        isChaos ? (failure, rows) => readRecap(failure, mapping, rows) : undefined,
       );
       // They say what a pass is worth. Before a failure, they would only push it off the screen.
       const isWanted = isVerbose || !hasFailures(result);

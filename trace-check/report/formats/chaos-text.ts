@@ -1,15 +1,15 @@
-/** The failures of a chaos test on one screen: the first with its story, and the others in brief. */
+/** The failures of a chaos test on one screen: the first with its recap, and the others in brief. */
 import { keepWhole } from "../../../src/support/keep-whole.ts";
 import { someOf } from "../../../src/support/text.ts";
 import type { Explanation } from "../explain/explain.ts";
 import { explanationText, headlineOf, labelled } from "./failure-text.ts";
+import type { Recap } from "./recap.ts";
 import type { DetailedRow } from "./row-details.ts";
 import { countOthers } from "./rows.ts";
-import type { Story } from "./story.ts";
 import type { Style } from "./summary.ts";
 
-/** Reads the story of a failure from its trace. @param rows the most rows */
-export type StoryReader = (failure: Explanation, rows: number) => Story | undefined;
+/** Reads the recap of a failure from its trace. @param rows the most rows */
+export type RecapReader = (failure: Explanation, rows: number) => Recap | undefined;
 
 /** A failure, and all traces with the same cause. */
 export interface ChaosCause {
@@ -17,20 +17,20 @@ export interface ChaosCause {
   readonly rows: readonly DetailedRow[];
 }
 
-const STORY_ROWS = 12;
+const RECAP_ROWS = 12;
 
 /** Later causes are often consequences of the first. */
 export function explainChaos(
   [first, ...later]: readonly ChaosCause[],
   style: Style,
-  readStory: StoryReader,
+  readRecap: RecapReader,
 ): readonly string[] {
   if (first === undefined) return [];
   const { failure, rows } = first;
   const text = explanationText(addHarm(first), style, {
     length: "chaos",
     others: rows.length - 1,
-    story: readStory(failure, STORY_ROWS),
+    recap: readRecap(failure, RECAP_ROWS),
   });
   const further = (failure.further ?? [])
     .map(({ name }) => name)

@@ -11,15 +11,15 @@ import type { Explanation } from "../explain/explain.ts";
 import { describeOffence, type Offence } from "../explain/offences.ts";
 import { locationText } from "./certification.ts";
 import { describeStep, factsOf, listDifferences } from "./failure-facts.ts";
+import { type Recap, recapLines } from "./recap.ts";
 import { printable } from "./result.ts";
 import { countOthers, nameRule } from "./rows.ts";
 import { listSections, paragraphsOf, type ReportSection, reportSections } from "./sections.ts";
-import { type Story, storyLines } from "./story.ts";
 import { PLAIN, type Style } from "./summary.ts";
 
 /**
  * `full` is for `--verbose` and for files. `compact` is for one of several causes. `brief` is for
- * one of many, and has only the place and the advice. `chaos` leaves room for a story.
+ * one of many, and has only the place and the advice. `chaos` leaves room for a recap.
  */
 export type Length = "full" | "usual" | "chaos" | "compact" | "brief";
 
@@ -29,7 +29,7 @@ interface EntryOptions {
   /** How many more traces have the same cause. */
   readonly others?: number;
   /** In a chaos test, it is the section `led here`. */
-  readonly story?: Story | undefined;
+  readonly recap?: Recap | undefined;
 }
 
 /** A label, and its paragraphs. */
@@ -75,11 +75,11 @@ function findOffence(explanation: Explanation): Offence {
 export function explanationText(
   divergence: Explanation,
   style: Style = PLAIN,
-  { length = "full", others = 0, story }: EntryOptions = {},
+  { length = "full", others = 0, recap }: EntryOptions = {},
 ): string {
   const writePart = ([label, paragraphs]: Part) => {
     if (label !== "led here") return labelled(label, paragraphs);
-    if (story) return storyLines(story);
+    if (recap) return recapLines(recap);
     return isAboutTest(divergence) ? [] : labelled(label, paragraphs);
   };
   const parts = length === "full" ? listAllParts(divergence) : listMainParts(divergence, length);

@@ -50,9 +50,9 @@ svg text { fill: var(--ink); } svg .server { font-weight: 600; font-size: 14px; 
 .wrong { stroke: var(--bad); stroke-width: 4; stroke-linecap: round; fill: none; } .wrong-disc { fill: var(--paper); }
 svg .fault { fill: var(--bad-soft); fill-opacity: 0.85; stroke: var(--bad); stroke-dasharray: 4 3; }
 svg .note { fill: var(--card); fill-opacity: 0.85; stroke: var(--soft); }
-.story { list-style: none; padding: 0; margin: 0; font-size: 0.9375rem; overflow-wrap: anywhere; }
-.story li { display: flex; flex-wrap: wrap; gap: 0 1rem; padding: 0.25rem 0; border-bottom: 1px solid var(--line); }
-.story span { flex: 1 1 20rem; } .story .soft { flex: 0 0 13rem; font-variant-numeric: tabular-nums; }
+.recap { list-style: none; padding: 0; margin: 0; font-size: 0.9375rem; overflow-wrap: anywhere; }
+.recap li { display: flex; flex-wrap: wrap; gap: 0 1rem; padding: 0.25rem 0; border-bottom: 1px solid var(--line); }
+.recap span { flex: 1 1 20rem; } .recap .soft { flex: 0 0 13rem; font-variant-numeric: tabular-nums; }
 svg .wrong-label { fill: var(--bad); font-weight: 600; }
 @media (min-width: 60rem) { .picture svg { max-width: 100%; height: auto; } }
 @media (max-width: 40rem) { .told, .facts { grid-template-columns: 1fr; gap: 0.1rem; } .told dd, .facts dd { margin-bottom: 0.6rem; } }

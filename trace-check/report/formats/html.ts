@@ -16,6 +16,7 @@ import { factsOf } from "./failure-facts.ts";
 import { headlineOf } from "./failure-text.ts";
 import { STYLE } from "./html-style.ts";
 import { logsHtml, type ShownEntry, table } from "./html-tables.ts";
+import { type Recap, recapHtml } from "./recap.ts";
 import {
   type CheckResult,
   hasOther,
@@ -28,7 +29,6 @@ import { groupRows } from "./row-details.ts";
 import { proposeEntries } from "./rows-text.ts";
 import { reportSections } from "./sections.ts";
 import { shortenNames, withShortNames } from "./short-names.ts";
-import { type Story, storyHtml } from "./story.ts";
 import { basisLines, countVerdicts } from "./summary.ts";
 import type { Timeline } from "./timeline.ts";
 import { legendHtml, timelineSvg } from "./timeline-svg.ts";
@@ -43,7 +43,7 @@ export interface PicturedDivergence {
    */
   readonly logs?: string;
   /** Only in a chaos test. */
-  readonly story?: Story;
+  readonly recap?: Recap;
 }
 
 const code = (content: string) => `<code>${text(content)}</code>`;
@@ -185,7 +185,7 @@ function uncertifiedHtml({ uncertified }: CheckResult): string {
 
 /** The section of one divergence: its reasons, its picture, and its facts. */
 function divergenceHtml(
-  { divergence, timeline, logs, story }: PicturedDivergence,
+  { divergence, timeline, logs, recap }: PicturedDivergence,
   position: number,
 ): string {
   const { server, seq, action, file, line, kind, findings } = divergence;
@@ -223,7 +223,7 @@ function divergenceHtml(
     legendHtml(timeline),
     `<div class="picture" tabindex="0" role="region" aria-label="Picture of ${text(named)}">${timelineSvg(timeline, id, picture)}</div>`,
     `<details><summary>The same as a table</summary>${table(`The events that led to ${named}`, heads, events)}</details>`,
-    ...(story ? [storyHtml(story)] : []),
+    ...(recap ? [recapHtml(recap)] : []),
     "<h3>What it rests on</h3>",
     kind === "mismatch"
       ? table(

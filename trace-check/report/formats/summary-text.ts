@@ -35,7 +35,7 @@ export interface TextOptions {
   readonly isVerbose?: boolean;
   /** Whether each cause has been explained above, with its count. */
   readonly followsCauses?: boolean;
-  /** Whether the traces are those of a chaos test, whose story needs the room. */
+  /** Whether the traces are those of a chaos test, whose recap needs the room. */
   readonly isOfChaos?: boolean;
 }
 

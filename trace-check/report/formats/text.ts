@@ -4,7 +4,7 @@ import { VERIFY_BY_TLC } from "../../read/files/note.ts";
 import { coverageGaps } from "../../search/steps/coverage.ts";
 import { isShortRun } from "../explain/chaos-causes.ts";
 import { isCoveredByProof, proofWarning } from "./allowed.ts";
-import { explainChaos, type StoryReader } from "./chaos-text.ts";
+import { explainChaos, type RecapReader } from "./chaos-text.ts";
 import { classifyFailure, explanationText, labelled, questionText } from "./failure-text.ts";
 import { chooseLength } from "./lengths.ts";
 import {
@@ -25,23 +25,23 @@ import { failureSummary, passText, type TextOptions } from "./summary-text.ts";
 /** The version of the JSON report. spec/report.schema.json describes its fields. */
 export const REPORT_VERSION = 1;
 
-/** With `--verbose`, a story has so many rows. */
-const ALL_STORY_ROWS = 40;
+/** With `--verbose`, a recap has so many rows. */
+const ALL_RECAP_ROWS = 40;
 
 /**
  * The result as text for people: each cause once, then a summary. `layOut` breaks its lines.
  *
- * @param readStory only for the traces of a chaos test
+ * @param readRecap only for the traces of a chaos test
  */
 export function textReport(
   result: CheckResult,
   style: Style = PLAIN,
   isVerbose = false,
-  readStory?: StoryReader,
+  readRecap?: RecapReader,
 ): string {
   // A question or a note may name any of these.
   const markNames = createMarker([...result.rows.flatMap(listFiles), VERIFY_BY_TLC]);
-  return markNames(writeReport(result, style, isVerbose, readStory));
+  return markNames(writeReport(result, style, isVerbose, readRecap));
 }
 
 function listFiles({ name, files = [], causes }: TraceRow): readonly string[] {
@@ -52,12 +52,12 @@ function writeReport(
   result: CheckResult,
   style: Style,
   isVerbose: boolean,
-  readStory?: StoryReader,
+  readRecap?: RecapReader,
 ): string {
   if (!hasFailures(result)) return passText(result, { style, isVerbose });
   const explain = isVerbose ? explainEachTrace : explainEachCause;
   return [
-    ...explain(result, style, readStory),
+    ...explain(result, style, readRecap),
     ...(result.otherFailures ?? []).map(
       ({ kind, details }) => `${labelled(kind, details).join("\n")}\n`,
     ),
@@ -66,7 +66,7 @@ function writeReport(
       style,
       isVerbose,
       followsCauses: true,
-      isOfChaos: Boolean(readStory),
+      isOfChaos: Boolean(readRecap),
     }),
   ].join("\n");
 }
@@ -74,21 +74,21 @@ function writeReport(
 function explainEachTrace(
   result: CheckResult,
   style: Style,
-  readStory?: StoryReader,
+  readRecap?: RecapReader,
 ): readonly string[] {
   const rows = groupRows(result).flatMap((group) => group.rows);
   return [
     ...rows.flatMap((row) => row.malformed).map((fault) => questionText(fault, style)),
     ...rows
       .flatMap((row) => row.divergences)
-      .map((each) => explanationText(each, style, { story: readStory?.(each, ALL_STORY_ROWS) })),
+      .map((each) => explanationText(each, style, { recap: readRecap?.(each, ALL_RECAP_ROWS) })),
   ];
 }
 
 function explainEachCause(
   result: CheckResult,
   style: Style,
-  readStory?: StoryReader,
+  readRecap?: RecapReader,
 ): readonly string[] {
   const groups = groupRows(result)
     .filter((it) => !it.accepted && it.verdict !== "UNCERTIFIED")
@@ -105,12 +105,12 @@ function explainEachCause(
       ...divergences.map((each) => explanationText(each, style, { length, others })),
     ];
   };
-  if (readStory) {
+  if (readRecap) {
     const causes = groups.flatMap((rows) =>
       (chooseExample(rows)?.divergences ?? []).map((failure) => ({ failure, rows })),
     );
     const questions = groups.filter((rows) => !causes.some((it) => it.rows === rows));
-    return [...explainChaos(causes, style, readStory), ...questions.flatMap(explain)];
+    return [...explainChaos(causes, style, readRecap), ...questions.flatMap(explain)];
   }
 
   const entries = groups.flatMap(explain);

@@ -2,9 +2,9 @@
 import type { PicturedDivergence, Remark } from "../../../../trace-check/index.ts";
 import { readNote } from "./deeds.ts";
 import { hasSteps, readRun } from "./files.ts";
-import { readStory } from "./story.ts";
+import { readRecap } from "./recap.ts";
 
-const STORY_ROWS = 24;
+const RECAP_ROWS = 24;
 
 /** Of a long run, the picture has so many remarks before each event. */
 const MAX_REMARKS = 8;
@@ -39,6 +39,6 @@ export function addFaults(
     const text = `earlier faults and notes: ${omitted} more`;
     return omitted === 0 ? remarks : [{ row, kind: "fault", text }, ...remarks];
   });
-  const story = readStory(divergence, mapping, STORY_ROWS);
-  return { ...pictured, timeline: { ...timeline, remarks }, ...(story && { story }) };
+  const recap = readRecap(divergence, mapping, RECAP_ROWS);
+  return { ...pictured, timeline: { ...timeline, remarks }, ...(recap && { recap }) };
 }

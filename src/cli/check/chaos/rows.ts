@@ -1,11 +1,11 @@
 /** Folds the deeds of one server into rows, and chooses the rows that a report shows. */
-import type { StoryRow } from "../../../../trace-check/index.ts";
+import type { RecapRow } from "../../../../trace-check/index.ts";
 import type { Deed } from "./deeds.ts";
 
 /** Where a deed is in the trace. */
-export type Place = Pick<StoryRow, "line" | "time">;
+export type Place = Pick<RecapRow, "line" | "time">;
 
-interface Row extends StoryRow {
+interface Row extends RecapRow {
   readonly kind: Deed["kind"] | "evidence" | "failedWrite";
   /** Orders the rows of one line. */
   readonly order: number;
@@ -82,7 +82,7 @@ export class Rows {
   }
 
   /** The evidence, the rare deeds, and then the latest ones, in the order of the trace. */
-  choose(count: number): readonly StoryRow[] {
+  choose(count: number): readonly RecapRow[] {
     this.#flush();
     const latest = [...this.#rows.values()].sort(compareRows).reverse();
     const wanted = new Set([

@@ -62,7 +62,7 @@ const CRASH = [
   { server: "b", stored: { term: 1, vote: "a" } },
 ];
 
-test("the story has the server's faults, notes and writes, and the time of the red line", async () => {
+test("the recap has the server's faults, notes and writes, and the time of the red line", async () => {
   const report = await check(writeRun([...CRASH, { server: "b", chaos: ERROR }]));
   expect(report).toContain("b up to the red line, at 2030-01-01T00:00:00.074Z");
   expect(report).toContain(
@@ -71,7 +71,7 @@ test("the story has the server's faults, notes and writes, and the time of the r
   expect(report).not.toMatch(/stop c|unread/);
 });
 
-test("an error of an unknown server gets the story of the one with the last line", async () => {
+test("an error of an unknown server gets the recap of the one with the last line", async () => {
   const folder = writeRun([...CRASH, { server: "a", chaos: { ...ERROR, subject: "a server" } }]);
   expect(await check(folder)).toContain("cannot tell the server. b has the last line.");
 });
@@ -83,7 +83,7 @@ test("the proposed line for --expect accepts that error", async () => {
   expect(await check(folder, "--expect", file)).toContain("expected: 1 trace; not expected: 0");
 });
 
-test("a mistake of the test has no story", async () => {
+test("a mistake of the test has no recap", async () => {
   const chaos = { failed: "InspectWorks", subject: "the test", text: "It has reported no state" };
   const report = await check(writeRun([...ELECTED, { server: "a", chaos }]));
   expect(report).toContain("by design If your Raft cannot do that by design");

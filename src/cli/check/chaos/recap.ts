@@ -3,7 +3,7 @@ import {
   type CheckResult,
   isAboutTest,
   isFoundByPlan,
-  type Story,
+  type Recap,
 } from "../../../../trace-check/index.ts";
 import { DeedReader } from "./deeds.ts";
 import { hasSteps, readRun, readTime } from "./files.ts";
@@ -20,11 +20,11 @@ const OF_NETWORK = /^(cut|heal|let|release|end) /;
  * @param mapping the entries of `--mapping` and `--read`
  * @param count the most rows
  */
-export function readStory(
+export function readRecap(
   failure: Failure,
   mapping: readonly string[],
   count: number,
-): Story | undefined {
+): Recap | undefined {
   const { file, line: red, subject } = failure;
   if (isAboutTest(failure) || !hasSteps(file)) return undefined;
   const server = subject === undefined ? failure.server : findLastServer(failure);
