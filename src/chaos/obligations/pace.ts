@@ -6,7 +6,7 @@ import type { Lack } from "./standing.ts";
 /** In waits. A library may add a lease and a random part, each as long as its timeout. */
 const LONGEST = 60;
 /** In waits. On a busy machine the waits grow, so this holds only in virtual time. */
-const SHORTEST = 2;
+const SHORTEST = 4;
 
 /**
  * Undefined if the waits fit, or if there are too few timeouts to say.
@@ -22,6 +22,7 @@ export function findWrongPace(
   if (median === undefined || timeouts.length < least) return undefined;
   const seen = `A server campaigned about ${counted(median, "wait")} after it had last heard a leader`;
   if (median > LONGEST) return [{ text: `${seen}. So the faults end after a few elections` }];
-  const isLong = median < SHORTEST && clock !== "real";
+  // A transfer, or a bug, makes a server campaign at once. So one long timeout is enough.
+  const isLong = clock !== "real" && timeouts.every((it) => it < SHORTEST);
   return isLong ? [{ text: `${seen}. So no fault can fall inside an election` }] : undefined;
 }

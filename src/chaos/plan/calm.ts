@@ -1,6 +1,6 @@
 /** One calm phase: the plan waits for something, and gives the leader commands meanwhile. */
 import type { Cluster, Steps } from "./cluster.ts";
-import { findCommitted, findMembers } from "./quorums.ts";
+import { findCommitted, findMembers, listRemoved } from "./quorums.ts";
 import type { Server } from "./server.ts";
 import { diagnoseIdleness, type STARVED, type Stall } from "./stalls.ts";
 import { Watch } from "./watch.ts";
@@ -96,7 +96,9 @@ export class Calm {
   }
 
   #describeVoters(): string {
-    return JSON.stringify([findCommitted(this.#cluster), findMembers(this.#cluster)]);
+    const cluster = this.#cluster;
+    if (!cluster.isOffered("members")) return "";
+    return JSON.stringify([findCommitted(cluster), findMembers(cluster), listRemoved(cluster).length]);
   }
 
   *#revive(watch: Watch, waits: number): Steps {

@@ -12,17 +12,40 @@ const LOYALTY = 12;
 /** In waits. A held message arrives with a later one. */
 const ARRIVAL = 12;
 
+/** Gives several terms in a row two candidates. The last one's requests meet a voter that has restarted, or gone on. */
+export function* provokeRivals(cluster: Cluster, scenario: Scenario): Steps {
+  const { network, random } = cluster;
+  for (let left = random.between(2, 7); left > 0; left--) {
+    const candidate = yield* provokeCampaign(cluster, scenario);
+    if (candidate === undefined) return;
+    if (left === 1) return yield* resolveCampaign(cluster, candidate);
+
+    const { term } = candidate;
+    // The winner's entries reach nobody, or only some, so that the next winner must replace them.
+    const side = cluster.servers.length > 3 && happens(random, 50) ? [candidate] : [];
+    scenario.leads = happens(random, 50) ? (leader) => network.split([leader, ...side]) : undefined;
+    yield* cluster.restart([cluster.leader]);
+    yield* waitFor(cluster, ELECTION, () => cluster.leaderTerm >= term);
+    scenario.leads = undefined;
+    const voters = cluster.others(candidate, cluster.leader);
+    if (happens(random, 40)) yield* waitFor(cluster, COMMIT);
+    else yield* cluster.restart(voters.filter(() => happens(random, 50)));
+    network.release();
+  }
+}
+
 /** Deposes the leader, and holds the first campaign that follows. */
-export function* provokeCampaign(cluster: Cluster, scenario: Scenario): Steps {
+function* provokeCampaign(cluster: Cluster, scenario: Scenario): Steps<Server | undefined> {
   let candidate: Server | undefined;
   cluster.network.split([cluster.leader]);
+  cluster.burst = cluster.random.below(3);
   scenario.campaigns = (server) => {
     [candidate, scenario.campaigns] = [server, undefined];
     holdCampaign(cluster, server);
   };
   yield* waitFor(cluster, ELECTION, () => candidate !== undefined);
   scenario.campaigns = undefined;
-  if (candidate !== undefined) yield* resolveCampaign(cluster, candidate);
+  return candidate;
 }
 
 /** No voter learns of the candidate's term, so each can still vote in it. */

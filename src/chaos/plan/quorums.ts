@@ -21,13 +21,26 @@ export function chooseMinority(cluster: Cluster): Server[] {
 
   const minority: Server[] = [];
   for (const server of members)
-    if (canDoWithout(cluster, [...minority, server])) minority.push(server);
+    if (canDoWithout(cluster, findMembers(cluster), [...minority, server])) minority.push(server);
   return minority;
 }
 
-function canDoWithout(cluster: Cluster, absent: readonly Server[]): boolean {
+/**
+ * The servers that no quorum needs. A removed server hears no leader, so it may depose each one,
+ * even before its removal is committed. An operator would take it away.
+ */
+export function listRemoved(cluster: Cluster): Server[] {
+  const committed = findCommitted(cluster);
+  const removed = cluster.others(...listMembers(cluster)).filter(({ wasRemoved }) => wasRemoved);
+  const gone = removed.filter(({ name }) => !committed.all.includes(name));
+  // A leader must be able to commit its own removal.
+  const leaving = removed.filter((it) => it !== cluster.leader && !gone.includes(it));
+  return canDoWithout(cluster, committed, leaving) ? [...gone, ...leaving] : gone;
+}
+
+function canDoWithout(cluster: Cluster, { sets }: Members, absent: readonly Server[]): boolean {
   const { commitQuorum, witnesses } = cluster.settings;
-  return findMembers(cluster).sets.every((voters) => {
+  return sets.every((voters) => {
     const present = voters.filter((voter) => !absent.some(({ name }) => name === voter));
     const majority = Math.floor(voters.length / 2) + 1;
     const commits = commitQuorum ?? majority;

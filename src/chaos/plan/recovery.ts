@@ -4,7 +4,7 @@ import { Clients } from "./clients.ts";
 import type { Cluster, Steps } from "./cluster.ts";
 import { listNames } from "./network.ts";
 import { tryOffers } from "./offers.ts";
-import { chooseMinority, findCommitted, findMembers, listMembers } from "./quorums.ts";
+import { chooseMinority, findCommitted, findMembers, listMembers, listRemoved } from "./quorums.ts";
 import { happens } from "./rates.ts";
 import { isShown } from "./requests.ts";
 import type { Server } from "./server.ts";
@@ -66,9 +66,9 @@ export class Recovery {
   *#settle(): Steps<Hindrance> {
     const cluster = this.#cluster;
     const { network, logs } = cluster;
-    const needed = cluster.named([...findCommitted(cluster).all, ...findMembers(cluster).all]);
-    // A removed server may disturb the elections for ever, so an operator takes it away.
-    const removed = cluster.others(...needed).filter(({ wasRemoved }) => wasRemoved);
+    const removed = listRemoved(cluster);
+    const members = cluster.named([...findCommitted(cluster).all, ...findMembers(cluster).all]);
+    const needed = members.filter((it) => !removed.includes(it));
     network.heal();
     yield* cluster.stop(removed);
     yield* cluster.start(cluster.others(...removed));

@@ -3,7 +3,7 @@
  * of situation. Those of this file begin with a leader that is cut off, takes commands, and is deposed.
  */
 import type { Cluster, Scenario, Steps } from "./cluster.ts";
-import { provokeCampaign } from "./held-campaign.ts";
+import { provokeRivals } from "./held-campaign.ts";
 import { replaceVoters } from "./members.ts";
 import { happens } from "./rates.ts";
 import type { Server } from "./server.ts";
@@ -32,7 +32,7 @@ export function chooseScenario(cluster: Cluster): Play {
 
     const mayReplace =
       servers.length > 3 && settings.voters === undefined && settings.witnesses.length === 0;
-    if (cluster.usesPreVotes && happens(random, 60)) yield* provokeCampaign(cluster, scenario);
+    if (cluster.usesPreVotes && happens(random, 70)) yield* provokeRivals(cluster, scenario);
     else if (cluster.isOffered("compact") && happens(random, 35))
       yield* disturbTransfer(cluster, scenario);
     else if (cluster.isOffered("members") && mayReplace && happens(random, 25))

@@ -28,8 +28,8 @@ const HASTY_TERMS = 60;
 
 /** A busy machine keeps leaders from being elected. It does not depose so many that had prompt replies. */
 const FAIR_TENURES = 20;
-/** In waits. On a busy machine, one wait may outlast an election timeout. */
-const FAIR_DISTANCE = 5;
+/** From one such leader to the next. On a busy machine, one wait outlasts several terms. */
+const FAIR_DISTANCE = { leastWaits: 2, mostTerms: 3 };
 /** A server that works has replied to one of so many requests. */
 const IGNORED_REQUESTS = 100;
 /** With slow timeouts, the user should not wait longer to learn that no leader lasts. */
@@ -81,7 +81,7 @@ function diagnose(
   if (watch.group.some((server) => server.isAwaited)) return undefined;
   const { since, terms, longestTenure } = watch.idleness;
   const waits = cluster.now - since;
-  if (isHasty(waits, terms)) return STARVED;
+  if (isHasty(waits, terms) && !hasHadChances(watch, behind)) return STARVED;
   const isRestless = terms >= STARVED_TERMS && !(longestTenure && isSteady(longestTenure));
   if (waits < Math.max(PATIENCE, BACK_OFF * since))
     return isRestless && watch.idleSeconds > STARVED_SECONDS ? STARVED : undefined;
@@ -92,7 +92,8 @@ function diagnose(
   if (first !== undefined && behind.every(({ applied }) => applied >= goal + AHEAD))
     return describeOldState(first);
   if (watch.group.length === 1) return describeSoleVoter(watch.group[0] as Server, waits);
-  if (waits < MIN_WAITS_PER_TERM * terms) return STARVED;
+  if (waits < MIN_WAITS_PER_TERM * terms)
+    return hasHadChances(watch, behind) ? describeUnrest(cluster, watch) : STARVED;
   if (longestTenure === undefined) return diagnoseElections(watch, waits);
   if (!isSteady(longestTenure))
     return (
@@ -125,20 +126,23 @@ function diagnoseTenures(
   watch: Watch,
   behind: readonly Server[],
 ): Stall | undefined {
-  const { group, idleness } = watch;
+  const { idleness } = watch;
   const deaf = behind.find((it) => (idleness.ignored.get(it) ?? 0) >= IGNORED_REQUESTS);
   if (deaf !== undefined) {
     const text = `${deaf.name} got ${counted(idleness.ignored.get(deaf) ?? 0, "request")} of ${counted(idleness.tenures.length, "leader")}, and answered none`;
     return { name: "FollowerAnswers", server: deaf, text };
   }
+  return hasHadChances(watch, behind) ? describeUnrest(cluster, watch) : undefined;
+}
 
-  // Each new leader gets a command with the next step.
-  const isFair = ({ since, prompt }: Tenure, at: number, all: readonly Tenure[]) =>
-    since - (all[at - 1]?.since ?? -Infinity) >= FAIR_DISTANCE &&
-    2 * prompt.size > group.length &&
-    behind.every((it) => prompt.has(it));
-  const isStall = idleness.tenures.filter(isFair).length >= FAIR_TENURES;
-  return isStall ? describeUnrest(cluster, watch) : undefined;
+/** Whether many leaders, and most, have had prompt replies. Each gets a command with the next step. */
+function hasHadChances({ group, idleness: { tenures } }: Watch, behind: readonly Server[]): boolean {
+  const fair = tenures.filter(({ since, term, prompt }, at) => {
+    const last = tenures[at - 1] ?? { since: -Infinity, term };
+    const isPaced = since - last.since >= FAIR_DISTANCE.leastWaits && term - last.term <= FAIR_DISTANCE.mostTerms;
+    return isPaced && 2 * prompt.size > group.length && behind.every((it) => prompt.has(it));
+  });
+  return fair.length >= Math.max(FAIR_TENURES, tenures.length / 2);
 }
 
 function isSteady({ since, until, requests }: Tenure): boolean {
