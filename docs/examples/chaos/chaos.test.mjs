@@ -23,8 +23,9 @@ async function play(run) {
   }
   function start(me, life) {
     const apply = (index, command) => trace.applied(life, index, command);
+    const stored = (change) => trace.stored(life, change);
     const own = { call: call.bind(null, life), apply, beforeWrite: () => run.beforeWrite(me) };
-    servers.set(me, new Server({ me, servers: run.servers, disk: disks.get(me), ...own }));
+    servers.set(me, new Server({ me, servers: run.servers, disk: disks.get(me), stored, ...own }));
   }
   for (const { kind, server, command } of run.steps()) {
     if (kind === "start") start(server, trace.life(server));
@@ -36,5 +37,6 @@ async function play(run) {
   }
 }
 
+const header = { stores: ["term", "vote", "entries"] };
 test("chaos", () =>
-  chaosTest({ ordered: false, offers: ["read", "inspect"], virtual: true }, play));
+  chaosTest({ ordered: false, offers: ["read", "inspect"], header, virtual: true }, play));

@@ -16,8 +16,8 @@ export class Server {
   #isStopped = false;
 
   /** `disk` is a Map that outlives the server. `call` gives the reply, or undefined. */
-  constructor({ me, servers, disk, call, apply, beforeWrite }) {
-    Object.assign(this, { me, disk, call, apply, beforeWrite });
+  constructor({ me, servers, disk, call, apply, beforeWrite, stored }) {
+    Object.assign(this, { me, disk, call, apply, beforeWrite, stored });
     this.peers = servers.filter((server) => server !== me);
     this.majority = Math.floor(servers.length / 2) + 1;
     [this.term, this.votedFor] = disk.get("vote") ?? [0, null];
@@ -173,11 +173,18 @@ export class Server {
 
   async #saveVote(term, votedFor) {
     await this.#write("vote", [term, votedFor]);
+    this.stored({ term, vote: votedFor ?? "" });
     [this.term, this.votedFor] = [term, votedFor];
   }
 
+  /** The new log is the old one with fewer entries, or with more. */
   async #saveLog(log) {
     await this.#write("log", log);
+    const [first, terms] = [
+      this.log.length + 1,
+      log.slice(this.log.length).map(({ term }) => term),
+    ];
+    this.stored(terms.length > 0 ? { first, terms } : { deleteFrom: log.length + 1 });
     this.log = log;
   }
 

@@ -17,10 +17,10 @@ MAX_ENTRIES = 3
 
 
 class Raft:
-    def __init__(self, me, servers, folder, send, apply, before_write):
+    def __init__(self, me, servers, folder, send, apply, before_write, stored):
         """Reads the folder, and starts the server. Give it messages through `inbox`."""
         self.me, self.peers, self.majority = me, [it for it in servers if it != me], len(servers) // 2 + 1
-        self.transport, self.apply, self.before_write = send, apply, before_write
+        self.transport, self.apply, self.before_write, self.stored = send, apply, before_write, stored
         os.makedirs(folder, exist_ok=True)
         self.vote_file, self.log_file = os.path.join(folder, "vote.json"), os.path.join(folder, "log.json")
         self.term, self.voted_for = read(self.vote_file, [0, None])
@@ -130,10 +130,14 @@ class Raft:
 
     def save_vote(self, term, voted_for):
         self.write(self.vote_file, [term, voted_for])
+        self.stored(self.me, {"term": term, "vote": voted_for or ""})
         self.term, self.voted_for = term, voted_for
 
     def save_log(self, log):
+        """The new log is the old one with fewer entries, or with more."""
         self.write(self.log_file, log)
+        terms = [entry["term"] for entry in log[len(self.log) :]]
+        self.stored(self.me, {"first": len(self.log) + 1, "terms": terms} if terms else {"deleteFrom": len(log) + 1})
         self.log = log
 
     def write(self, path, value):

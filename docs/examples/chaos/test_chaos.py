@@ -13,7 +13,7 @@ async def play(run):
     with tempfile.TemporaryDirectory() as disk:
         for kind, me, command, _ in run.steps():
             if kind == "start":
-                servers[me] = AsyncServer(me, run.servers, f"{disk}/{me}", send, run.trace.applied, run.before_write)
+                servers[me] = AsyncServer(me, run.servers, f"{disk}/{me}", send, run.trace.applied, run.before_write, run.trace.stored)
             if kind == "stop": await servers[me].stop()
             if kind == "propose": servers[me].propose(command, lambda _, it=command: run.answered(it))
             if kind == "read": servers[me].propose(None, lambda state, it=command: run.answered(it, state))
@@ -21,4 +21,4 @@ async def play(run):
             if kind == "wait": await asyncio.sleep(ELECTION_TIMEOUT / 10)
 
 def test_chaos():
-    chaos_test(play, ordered=False, offers=["read", "inspect"], virtual=True)
+    chaos_test(play, ordered=False, offers=["read", "inspect"], header={"stores": ["term", "vote", "entries"]}, virtual=True)
