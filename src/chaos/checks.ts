@@ -1,6 +1,6 @@
 /** Has the traces of a test checked in their order, and deletes the green ones. */
 import { basename } from "node:path";
-import type { Judge } from "./judge.ts";
+import type { Checker } from "./checker.ts";
 import type { Recording } from "./recording.ts";
 import type { Run } from "./run.ts";
 import type { Clock } from "./settings.ts";
@@ -14,7 +14,7 @@ const WAVES_AHEAD = 3;
 export class Checks {
   /** The first run that is red, or that has nothing to check. It ends the test. */
   firstRed: Run | undefined;
-  readonly #judge: Judge | undefined;
+  readonly #checker: Checker | undefined;
   /** In real time, a check would take CPU from a running Raft. */
   readonly #ahead: number;
   readonly #keepsTraces: boolean;
@@ -25,9 +25,9 @@ export class Checks {
   /** The green traces of the last wave. They stay for a test that is red because it shows too little. */
   #spare: readonly Recording[] = [];
 
-  /** @param judge undefined if the runs write no traces */
-  constructor(judge: Judge | undefined, clock: Clock, keepsTraces: boolean) {
-    this.#judge = judge;
+  /** @param checker undefined if the runs write no traces */
+  constructor(checker: Checker | undefined, clock: Clock, keepsTraces: boolean) {
+    this.#checker = checker;
     this.#ahead = clock === "real" ? 0 : WAVES_AHEAD;
     this.#keepsTraces = keepsTraces;
   }
@@ -62,8 +62,8 @@ export class Checks {
 
   async #checkWave(runs: readonly Run[]): Promise<Run | undefined> {
     const recordings = runs.flatMap(({ recording }) => recording ?? []);
-    if (recordings.length === 0 || this.#judge === undefined) return undefined;
-    const { red, green } = await this.#judge.check(recordings.map(({ file }) => file));
+    if (recordings.length === 0 || this.#checker === undefined) return undefined;
+    const { red, green } = await this.#checker.check(recordings.map(({ file }) => file));
 
     for (const recording of this.#spare) recording.remove();
     this.#spare = this.#keepsTraces ? [] : recordings.filter(({ file }) => green.includes(file));

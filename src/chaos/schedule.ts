@@ -9,7 +9,7 @@ import type { Run, Script } from "./run.ts";
 import type { Seeds, Turn } from "./seeds.ts";
 import { MAX_SEED, type Settings } from "./settings.ts";
 
-/** A test that has judged no seed for so long will judge none. */
+/** A test that has decided no seed for so long will decide none. */
 const HOPELESS = { seconds: 45, runs: 12 };
 
 /** A stored run, which a test plays in place of its seeds. */
@@ -53,8 +53,8 @@ export class Schedule {
     const turn = this.#turns.get(run.script) as Turn;
     this.#turns.delete(run.script);
     this.totals.add(turn.seed, run, result);
-    const hasStarved = this.totals.unjudged.has(turn.seed);
-    if (hasStarved && !this.#settings.allowed.includes("SeedIsJudged"))
+    const hasStarved = this.totals.undecided.has(turn.seed);
+    if (hasStarved && !this.#settings.allowed.includes("SeedIsDecided"))
       this.#hasGivenUp ||= !this.#seeds.repeat(turn) || this.#isHopeless();
     return hasStarved;
   }
@@ -88,9 +88,9 @@ export class Schedule {
   }
 
   #isHopeless(): boolean {
-    const { judged, runs } = this.totals;
+    const { decided, runs } = this.totals;
     return (
-      judged === 0 && (runs >= HOPELESS.runs || process.uptime() - this.#began > HOPELESS.seconds)
+      decided === 0 && (runs >= HOPELESS.runs || process.uptime() - this.#began > HOPELESS.seconds)
     );
   }
 }

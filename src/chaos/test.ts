@@ -1,8 +1,8 @@
 /** One chaos test: it answers its client's lines, and has each wave of runs checked. */
 import { join } from "node:path";
 import { counted } from "../support/counted.ts";
+import type { Checker, RedTrace } from "./checker.ts";
 import { Checks } from "./checks.ts";
-import type { Judge, RedTrace } from "./judge.ts";
 import { answerQuestion, findServer, NOTICES, orFail, QUESTIONS, readError } from "./lines.ts";
 import { describeError } from "./obligations/errors.ts";
 import type { NamedLack } from "./obligations/standing.ts";
@@ -21,7 +21,7 @@ export interface TestOptions {
     readonly folder: string;
     /** The entries of the user's mapping. */
     readonly mapping: readonly string[];
-    readonly judge: Judge;
+    readonly checker: Checker;
     /** Whether green traces stay too. */
     readonly keepsAll: boolean;
     /** How long the test may look for a shorter run. */
@@ -58,7 +58,7 @@ export class ChaosTest {
   constructor(options: TestOptions) {
     const { traces, settings } = options;
     this.#options = options;
-    this.#checks = new Checks(traces?.judge, settings.clock, traces?.keepsAll === true);
+    this.#checks = new Checks(traces?.checker, settings.clock, traces?.keepsAll === true);
   }
 
   /** Takes one line of the client. It gives the reply, if that line is a question. @throws ClientMistake */
@@ -109,8 +109,8 @@ export class ChaosTest {
     const { firstRed } = this.#checks;
     if (firstRed !== undefined)
       schedule.totals.earlyEnd = `The trace of the seed ${firstRed.seed} has nothing to check`;
-    if (traces?.judge.listRed().length === 0) await this.#checkWhole({ isClosed: true });
-    const red = (traces?.judge.listRed() ?? []).map((it) => ({
+    if (traces?.checker.listRed().length === 0) await this.#checkWhole({ isClosed: true });
+    const red = (traces?.checker.listRed() ?? []).map((it) => ({
       ...it,
       run: this.#checks.findRun(it.file),
     }));
@@ -152,7 +152,7 @@ export class ChaosTest {
 
   #beginSearch(): Search | undefined {
     const { settings, schedule, traces } = this.#options;
-    const [red] = traces?.judge.listRed() ?? [];
+    const [red] = traces?.checker.listRed() ?? [];
     const run = red && this.#checks.findRun(red.file);
     if (!traces || !red || !run || schedule.totals.isReplay || !isWorthSearch(red.cause))
       return undefined;
@@ -207,7 +207,7 @@ export class ChaosTest {
     for (const lack of lacks) recording.addLack(lack, settings.names[0] ?? "");
     recording.flush();
     this.#ownLacks = lacks.length;
-    return (await traces.judge.check([recording.file])).red !== undefined;
+    return (await traces.checker.check([recording.file])).red !== undefined;
   }
 
   /** An uncaught error belongs to the whole process, and so to any of its runs. */

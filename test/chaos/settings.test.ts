@@ -1,6 +1,6 @@
 /** The options of a chaos test, and the seeds that it plays. */
 import { expect, test } from "vitest";
-import { chooseBudget, findFirstSeed, Seeds } from "../../src/chaos/seeds.ts";
+import { chooseBudget, fitBudget, Seeds } from "../../src/chaos/seeds.ts";
 import { readSettings } from "../../src/chaos/settings.ts";
 
 test.for([
@@ -9,6 +9,8 @@ test.for([
   [{ ordered: false, offers: ["reads"] }, 'offers is ["reads"]. Give a list with some of compact'],
   [{ ordered: false, check: "--allow x" }, "Give a list of arguments"],
   [{ ordered: false, names: [1, "1", 2, 3, 4] }, "Give five different names"],
+  [{ ordered: false, header: { commitQuorom: 3 } }, '(did you mean "commitQuorum"?)'],
+  [{ ordered: false, offers: ["alone"], header: { voters: ["n1"] } }, "Leave out that offer"],
   [{ ordered: false, runs: 0 }, "runs is 0. Give a whole number"],
   [{ ordered: false, together: 1.5 }, "together is 1.5"],
 ] as const)("%j is rejected", ([options, text]) => {
@@ -23,7 +25,7 @@ function listSeeds(secondsPerRun: number, ...budget: Parameters<typeof chooseBud
     next.length > 0;
     next = seeds.take(1, played.length * secondsPerRun)
   )
-    played.push(...next);
+    played.push(...next.map(({ seed }) => seed));
   return played;
 }
 
@@ -41,11 +43,14 @@ test.for([
   expect([played[0], played.at(-1)]).toEqual(ends);
 });
 
-test("a starved seed is played once more, under another number", () => {
-  const seeds = new Seeds(chooseBudget(1, undefined, undefined));
-  seeds.repeat(seeds.take(3, 0)[0] ?? 0);
-  const [again = 1] = seeds.take(3, 0);
-  expect([again === 1, findFirstSeed(again)]).toEqual([false, 1]);
-  seeds.repeat(again);
-  expect(seeds.take(3, 0)).toEqual([]);
+test("a starved seed gets five tries, each by itself", () => {
+  const seeds = new Seeds(chooseBudget(2, undefined, undefined));
+  expect(seeds.repeat({ seed: 1, attempt: 4 })).toBe(true);
+  expect(seeds.take(3, 0)).toEqual([{ seed: 1, attempt: 5 }]);
+  expect(seeds.repeat({ seed: 1, attempt: 5 })).toBe(false);
+});
+
+test("a search ends before its runner's limit, and a range of seeds does not", () => {
+  expect(fitBudget(chooseBudget(undefined, undefined, 600), 600).seconds).toBe(540);
+  expect(fitBudget(chooseBudget(undefined, "1-9", undefined), 600).seconds).toBe(Infinity);
 });

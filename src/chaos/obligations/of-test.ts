@@ -32,7 +32,7 @@ export const OF_TEST = {
   StepEnds: forbid("StepEnds"),
   LinksAreRight: weighLinks,
   WaitsFitPace: weighPace,
-  SeedIsJudged: weighSeeds,
+  SeedIsDecided: weighSeeds,
   RunsFinish: weighEnd,
   CompactWorks: effect("compact", "compact", "No follower has got a snapshot"),
   AddWorks: effect("members", "add", "No committed configuration has gained a voter"),
@@ -48,8 +48,8 @@ export const OF_TEST = {
   Partial<Record<ObligationName, Row>>;
 
 /** Whether the test owes what only chance brings. */
-export function isBroad({ isReplay, judged, unjudged }: Totals): boolean {
-  return !isReplay && judged + unjudged.size >= BROAD_SEEDS;
+export function isBroad({ isReplay, decided, undecided }: Totals): boolean {
+  return !isReplay && decided + undecided.size >= BROAD_SEEDS;
 }
 
 /** For evidence that any run may bring. */
@@ -87,9 +87,9 @@ function weighPace(test: TestEvidence): Standing {
   return wrong ?? demand(test, timeouts.length > 0, "No server has campaigned after a timeout");
 }
 
-function weighSeeds({ totals: { unjudged, runs, starved }, isClosed }: TestEvidence): Standing {
-  if (unjudged.size === 0) return SHOWN;
-  const seeds = `the ${unjudged.size === 1 ? "seed" : "seeds"} ${someOf([...unjudged.keys()].map(String))}`;
+function weighSeeds({ totals: { undecided, runs, starved }, isClosed }: TestEvidence): Standing {
+  if (undecided.size === 0) return SHOWN;
+  const seeds = `the ${undecided.size === 1 ? "seed" : "seeds"} ${someOf([...undecided.keys()].map(String))}`;
   const text = `No leader lasted in ${starved} of ${counted(runs, "run")}. No try of ${seeds} has shown progress, or a stall`;
   return isClosed ? [{ text }] : OPEN;
 }

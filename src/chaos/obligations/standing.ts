@@ -19,7 +19,7 @@ export type NamedLack = Lack & { readonly name: ObligationName };
 
 export const SHOWN = "shown";
 export const NOT_OWED = "notOwed";
-/** The evidence has not come, and this row cannot say why. Another row must, or the seed is not judged. */
+/** The evidence has not come, and this row cannot say why. Another row must, or the seed is not decided. */
 export const OPEN = "open";
 
 export type Standing = typeof SHOWN | typeof NOT_OWED | typeof OPEN | readonly Lack[];

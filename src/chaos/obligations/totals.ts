@@ -26,10 +26,10 @@ export class Totals {
   /** The runs that have met all their obligations. */
   finished = 0;
   /** The seeds with a run that has met all its obligations, or has named what it lacks. */
-  judged = 0;
+  decided = 0;
   starved = 0;
   /** The seeds without such a run so far, and how often each has starved. */
-  readonly unjudged = new Map<number, number>();
+  readonly undecided = new Map<number, number>();
   /** By the number of servers: whether such a run has reached its end. */
   readonly sizes = new Map<number, boolean>();
   readonly answers = { propose: 0, read: 0, inspect: 0 };
@@ -48,11 +48,11 @@ export class Totals {
     this.runs++;
     this.finished += Number(isMet);
     if (isMet || lacks.length > 0) {
-      this.judged++;
-      this.unjudged.delete(seed);
+      this.decided++;
+      this.undecided.delete(seed);
     } else {
       this.starved++;
-      this.unjudged.set(seed, (this.unjudged.get(seed) ?? 0) + 1);
+      this.undecided.set(seed, (this.undecided.get(seed) ?? 0) + 1);
     }
     this.sizes.set(servers.length, plan.hasRecovered || this.sizes.get(servers.length) === true);
 

@@ -98,7 +98,11 @@ export class Calm {
   #describeVoters(): string {
     const cluster = this.#cluster;
     if (!cluster.isOffered("members")) return "";
-    return JSON.stringify([findCommitted(cluster), findMembers(cluster), listRemoved(cluster).length]);
+    return JSON.stringify([
+      findCommitted(cluster),
+      findMembers(cluster),
+      listRemoved(cluster).length,
+    ]);
   }
 
   *#revive(watch: Watch, waits: number): Steps {

@@ -136,10 +136,14 @@ function diagnoseTenures(
 }
 
 /** Whether many leaders, and most, have had prompt replies. Each gets a command with the next step. */
-function hasHadChances({ group, idleness: { tenures } }: Watch, behind: readonly Server[]): boolean {
+function hasHadChances(
+  { group, idleness: { tenures } }: Watch,
+  behind: readonly Server[],
+): boolean {
   const fair = tenures.filter(({ since, term, prompt }, at) => {
     const last = tenures[at - 1] ?? { since: -Infinity, term };
-    const isPaced = since - last.since >= FAIR_DISTANCE.leastWaits && term - last.term <= FAIR_DISTANCE.mostTerms;
+    const isPaced =
+      since - last.since >= FAIR_DISTANCE.leastWaits && term - last.term <= FAIR_DISTANCE.mostTerms;
     return isPaced && 2 * prompt.size > group.length && behind.every((it) => prompt.has(it));
   });
   return fair.length >= Math.max(FAIR_TENURES, tenures.length / 2);

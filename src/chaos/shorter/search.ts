@@ -2,7 +2,7 @@
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { LACKS, STALLS } from "../../../trace-check/index.ts";
-import type { Cause, Judge } from "../judge.ts";
+import type { Cause, Checker } from "../checker.ts";
 import type { Tape } from "../plan/tape.ts";
 import { writeTape } from "../plan/tape-text.ts";
 import type { Run, Script } from "../run.ts";
@@ -25,7 +25,7 @@ const SPARE_LINES = 20;
 
 export interface SearchOptions {
   readonly settings: Settings;
-  readonly judge: Judge;
+  readonly checker: Checker;
   /** For the short trace and its replay. */
   readonly folder: string;
   readonly seconds: number;
@@ -76,8 +76,8 @@ export class Search {
 
   /** The next run to play. Undefined at the end. @param last the run of the last try, which has ended */
   async next(last?: Run): Promise<Script | undefined> {
-    const { judge } = this.#options;
-    const cause = last?.recording && (await judge.findAgain(last.recording.file, this.#cause));
+    const { checker } = this.#options;
+    const cause = last?.recording && (await checker.findAgain(last.recording.file, this.#cause));
     const found = last && cause && this.#cut(last, cause);
     const { value } = this.#tries.next(found);
     const isBest = found !== undefined && found === this.#edits.best;
@@ -88,12 +88,12 @@ export class Search {
 
   /** Keeps the best run so far, and removes all else. */
   async end(): Promise<ShortRun> {
-    const { folder, judge, settings } = this.#options;
+    const { folder, checker, settings } = this.#options;
     const { best } = this.#edits;
     const stem = join(folder, this.#red.script.name);
     const trace = this.#bestRun?.recording?.moveTo(`${stem}-short`);
     rmSync(this.folder, { recursive: true });
-    if (trace !== undefined) await judge.putFirst(trace);
+    if (trace !== undefined) await checker.putFirst(trace);
     const replay = `${stem}.replay`;
     writeFileSync(
       replay,

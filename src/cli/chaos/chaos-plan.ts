@@ -116,18 +116,18 @@ async function serveTest(own: Settings, lines: ClientLines, io: CommandIo): Prom
   };
   let ending: Ending | undefined;
   const checked = await checkAndReport(options, held, async (_, check) => {
-    const judge = new Waves(options, { ...check, thread });
+    const checker = new Waves(options, { ...check, thread });
     const test = new ChaosTest({
       settings,
       schedule,
-      traces: { folder, mapping, judge, keepsAll, shrinkSeconds },
+      traces: { folder, mapping, checker, keepsAll, shrinkSeconds },
     });
     try {
       await serveClient(test, lines, reply, stepSeconds);
     } finally {
       ending = await test.end();
     }
-    return judge.combine();
+    return checker.combine();
   });
 
   // Each obligation that is not met is a line of a trace, so the check alone decides.

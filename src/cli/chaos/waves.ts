@@ -9,11 +9,11 @@ import {
   type ThreadedOptions,
   type TraceRow,
 } from "../../../trace-check/index.ts";
-import type { Cause, Judge, RedTrace, WaveVerdict } from "../../chaos/judge.ts";
+import type { Cause, Checker, RedTrace, WaveVerdict } from "../../chaos/checker.ts";
 import type { CheckArguments } from "../check/arguments.ts";
 import { combineResults } from "../check/combine.ts";
 
-export class Waves implements Judge {
+export class Waves implements Checker {
   readonly #arguments: CheckArguments;
   readonly #results: CheckResult[] = [];
   readonly #options: ThreadedOptions;

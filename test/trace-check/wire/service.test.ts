@@ -60,7 +60,7 @@ test.for([
   [[{ answered: "c1" }], "no earlier line of this file asks for c1"],
   [[{ propose: "c1" }, { propose: "c1" }], "c1 is asked twice"],
   [[{ read: "r1" }, { answered: "r1" }], "the answer does not fit r1"],
-  [[{ stalled: "Somehow", text: "" }], "it is no request, answer, rejection or stall"],
+  [[{ stalled: "Somehow", text: "" }], "it is no request, answer, rejection or failure"],
 ] as const)("%j gets no verdict", async ([lines, problem]) => {
   const { rows } = await checkLines(lines);
   expect(rows).toMatchObject([

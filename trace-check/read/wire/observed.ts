@@ -43,7 +43,7 @@ export const LACKS = [
   "TransferWorks",
   "UnplugWorks",
   "RetryWorks",
-  "SeedIsJudged",
+  "SeedIsDecided",
   "RunsFinish",
 ] as const;
 

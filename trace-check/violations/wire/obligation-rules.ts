@@ -178,7 +178,7 @@ export const SERVICE_RULES = {
     "succeed for a command that has run",
     "Answer a repeated command as its first try was answered.",
   ),
-  SeedIsJudged: wiring(
+  SeedIsDecided: wiring(
     "has starved",
     "Each seed needs a run in which a leader lasts, or which shows why none does.",
     "Choose a longer election timeout, or play fewer runs together. If the machine is idle, your Raft cannot keep a leader.",

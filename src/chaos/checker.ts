@@ -23,7 +23,7 @@ export interface WaveVerdict {
   readonly green: readonly string[];
 }
 
-export interface Judge {
+export interface Checker {
   /** Checks the traces of one wave, and keeps the result for the report. */
   check(files: readonly string[]): Promise<WaveVerdict>;
   /** All red traces so far. The report explains the first one first. */
