@@ -1,7 +1,7 @@
 /** The step that makes `dist`: the modules, two scripts, the types and the single file. */
 import { globSync, mkdtempDisposableSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join, posix, relative, sep } from "node:path";
-import { gzipSync } from "node:zlib";
+import { brotliCompressSync, constants } from "node:zlib";
 import { transform } from "esbuild";
 import { PROGRAMS } from "../../src/support/programs.ts";
 import { locateStamp } from "../../src/support/stamps.ts";
@@ -63,8 +63,9 @@ ${code}})(loadOnDemand);
 
 /** It keeps the package small. To unpack it takes milliseconds, and a search takes seconds. */
 function packScript(script: string): string {
-  const packed = `Buffer.from("${gzipSync(script).toString("base64")}", "base64")`;
-  return `module._compile(require("node:zlib").gunzipSync(${packed}).toString(), __filename);\n`;
+  const params = { [constants.BROTLI_PARAM_QUALITY]: 7 };
+  const packed = `Buffer.from("${brotliCompressSync(script, { params }).toString("base64")}", "base64")`;
+  return `module._compile(require("node:zlib").brotliDecompressSync(${packed}).toString(), __filename);\n`;
 }
 
 /** Only the declarations that an export reaches. The chaos test has its types in comments. */
