@@ -40,7 +40,7 @@ test("openraft passes, and an error in one of its tasks is red", () => {
     const planted = `if id.index > 0 { ${crash} }\n$&`;
     writeFileSync(join(folder, "src/store.rs"), store.replace("store.purged = Some(id);", planted));
     const { output } = run("cargo test --lib chaos::chaos", folder, { LOCKSTEP_SEEDS: "1-12" });
-    expect(output).toMatch(/The chaos test failed.*had an error:.*planted/s);
+    expect(output).toMatch(/The chaos test failed.*planted.*had an error \(NoError\)/s);
   }
 });
 

@@ -12,7 +12,7 @@ const GREEN_RUNS = 120;
 /** The CPU time includes the check. */
 function runSeeds(language: Language, folder: string, runs: number) {
   const LOCKSTEP = join(ROOT, "dist/lockstep.mjs");
-  const env = { ...process.env, LOCKSTEP, LOCKSTEP_SEEDS: `1-${runs}` };
+  const env = { ...process.env, LOCKSTEP, LOCKSTEP_SEEDS: `1-${runs}`, LOCKSTEP_SHRINK: "0" };
   const script = `${EXAMPLES[language].command} 2>&1; status=$?; times >&2; exit $status`;
   const { status, stdout, stderr } = spawnSync("sh", ["-c", script], {
     cwd: folder,
@@ -33,7 +33,8 @@ describe.for(["python", "javascript"] as const)("the small Raft in %s", (languag
     edit(folder, EXAMPLES[language].raft, edits[language]);
     const { status, output, seconds } = runSeeds(language, folder, MAX_RUNS);
     // An edited Raft may throw before a message shows its bug. The unchanged one never does.
-    const [cause] = /FAILED {2}.*\(\w+\)|UNCERTIFIED: .*|had an error/.exec(output) ?? [];
+    const [cause] =
+      /FAILED {2}.*\(\w+\)|UNCERTIFIED: .*|had an error \(NoError\)/.exec(output) ?? [];
     const [seed] = /LOCKSTEP_SEEDS=[\d-]+/.exec(output) ?? [];
     console.log(`${language}, ${rule}: ${seed}, ${seconds.toFixed(1)} CPU seconds, ${cause}`);
     expect(cause, output).toBeDefined();

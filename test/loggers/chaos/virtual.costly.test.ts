@@ -79,7 +79,8 @@ describe.for(["python", "javascript"] as const)("in %s", (language) => {
     const kept = readKept(folder);
     const [, all, passed = 0] = /FAILED: (\d+) traces?,(?:.* (\d+) passed)?/.exec(output) ?? [];
     // The last run stays, even if it is green.
-    expect(Object.keys(kept).length / 2).toBeLessThanOrEqual(Number(all) - Number(passed) + 1);
+    const traces = Object.keys(kept).filter((name) => name.endsWith(".ndjson"));
+    expect(traces.length).toBeLessThanOrEqual(Number(all) - Number(passed) + 1);
     expect(output).toMatch(new RegExp(`where .*/${trace}:`));
 
     const alone = play(language, seed, edits);
@@ -122,7 +123,7 @@ const REJECTED: readonly (readonly [string, Language, readonly Edit[], RegExp])[
         "    __import__('threading').Timer(1, int).start()\n    servers = {}",
       ],
     ],
-    /It uses the thread Thread-\d+\. Virtual time cannot wait/,
+    /\(TimeIsVirtual\).*It uses the thread Thread-\d+\./s,
   ],
   [
     "a socket",
@@ -134,7 +135,7 @@ const REJECTED: readonly (readonly [string, Language, readonly Edit[], RegExp])[
         "    await asyncio.start_server(print, '127.0.0.1', 0)\n    servers = {}",
       ],
     ],
-    /It uses a socket/,
+    /\(TimeIsVirtual\).*It uses a socket/s,
   ],
   [
     "a thread from before the test",
@@ -151,13 +152,13 @@ const REJECTED: readonly (readonly [string, Language, readonly Edit[], RegExp])[
         "    gate = __import__('threading').Event()\n    late = asyncio.wrap_future(pool.submit(gate.wait))\n    gate.set()\n    await late\n    servers = {}",
       ],
     ],
-    /It uses the thread old_0\./,
+    /\(TimeIsVirtual\).*It uses the thread old_0\./s,
   ],
   [
     "time.sleep",
     "python",
     [[PY_TEST, "await asyncio.sleep(ELECTION_TIMEOUT / 10)", "__import__('time').sleep(0)"]],
-    /has used the machine's clock in virtual time.*test_chaos\.py:\d+/s,
+    /test_chaos\.py:\d+.*\(TimeIsVirtual\).*has used the machine's clock/s,
   ],
   [
     "a timeout by datetime.now",
@@ -166,7 +167,7 @@ const REJECTED: readonly (readonly [string, Language, readonly Edit[], RegExp])[
       [PY_RAFT, "MAX_ENTRIES = 3", "MAX_ENTRIES = 3\nfrom datetime import datetime"],
       [PY_RAFT, "asyncio.timeout_at(self.deadline)", "asyncio.timeout(datetime.now().timestamp())"],
     ],
-    /has used the machine's clock in virtual time.*small_raft\.py:\d+/s,
+    /small_raft\.py:\d+.*\(TimeIsVirtual\).*has used the machine's clock/s,
   ],
   [
     "a play that is not async",
@@ -178,7 +179,7 @@ const REJECTED: readonly (readonly [string, Language, readonly Edit[], RegExp])[
     "a step that never ends",
     "python",
     [[PY_TEST, "await servers[me].stop()", "await asyncio.Event().wait()"]],
-    /was blocked in the step "stop n\d", while its virtual time went on/,
+    /\(StepEnds\).*was blocked in the step "stop n\d", while its virtual time went on/s,
   ],
   [
     "a socket",
@@ -190,7 +191,7 @@ const REJECTED: readonly (readonly [string, Language, readonly Edit[], RegExp])[
         '  (await import("node:net")).createServer().listen(0, "127.0.0.1").unref();\n  let calls',
       ],
     ],
-    /It uses a socket/,
+    /\(TimeIsVirtual\).*It uses a socket/s,
   ],
   [
     "work in Node's pool",
@@ -199,7 +200,7 @@ const REJECTED: readonly (readonly [string, Language, readonly Edit[], RegExp])[
       importInRaft('import { gzip } from "node:zlib";'),
       [JS_RAFT, JS_WRITE, 'await new Promise((done) => gzip("", done));'],
     ],
-    /It uses an async function of node:crypto or node:zlib/,
+    /\(TimeIsVirtual\).*It uses an async function of node:crypto or node:zlib/s,
   ],
   [
     "a worker from before the test",
@@ -210,7 +211,7 @@ const REJECTED: readonly (readonly [string, Language, readonly Edit[], RegExp])[
       ),
       [JS_RAFT, "    this.#resetTimer();\n  }", "    older.postMessage(me);\n  }"],
     ],
-    /has written to a socket or a worker from before the test.*small-raft\.mjs:\d+/s,
+    /small-raft\.mjs:\d+.*\(TimeIsVirtual\).*has written to a socket or a worker from before the test/s,
   ],
   [
     "a copy of the real setTimeout",
@@ -219,20 +220,20 @@ const REJECTED: readonly (readonly [string, Language, readonly Edit[], RegExp])[
       importInRaft("const { setTimeout } = globalThis;"),
       [JS_RAFT, "TIMEOUT = 20", "TIMEOUT = 20_000"],
     ],
-    /has set a real timer in virtual time.*small-raft\.mjs:\d+/s,
+    /small-raft\.mjs:\d+.*\(TimeIsVirtual\).*has set a real timer/s,
   ],
   [
     "a step that never ends",
     "javascript",
     [[JS_TEST, "await servers.get(server).stop()", "await new Promise(() => {})"]],
-    /was blocked in the step "stop n\d", while its virtual time went on/,
+    /\(StepEnds\).*was blocked in the step "stop n\d", while its virtual time went on/s,
   ],
 ];
 
 test.for(REJECTED)("%s in %s is red, and no server is accused", ([, language, edits, reason]) => {
   const { status, output } = play(language, "1", edits);
   expect([status, output]).toEqual([1, expect.stringMatching(reason)]);
-  expect(output).not.toContain("FAILED");
+  expect(output).not.toMatch(/FAILED {2}(?!the test )/);
 });
 
 test("a Raft that reads the machine's clock only for its log is green", () => {
@@ -250,7 +251,8 @@ test("a Raft that is silent in one run is red, although the other runs are green
       "    if (servers.length === 3) this.#resetTimer();\n  }",
     ],
   ]);
-  expect([status, output]).toEqual([1, expect.stringContaining("seed 2 has logged no message")]);
+  const stall = /\(MajorityElects\).*seed-2\.ndjson.*Nobody campaigned.*LOCKSTEP_SEEDS=2 /s;
+  expect([status, output]).toEqual([1, expect.stringMatching(stall)]);
 });
 
 describe("with a doubtful vote in seed 1, and an early commit in seed 3", () => {
@@ -282,7 +284,7 @@ test("a stall is found on a clock that the test simulates itself", () => {
     [JS_TEST, "virtual: true", 'virtual: "own"'],
     [JS_TEST, "await wait();", "await null;"],
     [JS_TEST, "const wait = () => setTimeout(ELECTION_TIMEOUT / 10);", "const wait = () => {};"],
-    [JS_TEST, "let calls = 0;", 'let calls = 0;\n  run.arrivals("n1", "n2", {});'],
   ]);
-  expect([status, output]).toEqual([1, expect.stringContaining("Nobody campaigned in 600 waits")]);
+  const stall = /\(MajorityElects\).*Nobody campaigned in 600 waits/s;
+  expect([status, output]).toEqual([1, expect.stringMatching(stall)]);
 });
