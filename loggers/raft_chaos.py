@@ -158,7 +158,8 @@ class ChaosRun:
     def steps(self):
         """The steps, in order. Finish each before you ask for the next. It logs the restarts."""
         if self._needs_loop and asyncio._get_running_loop() is not self._needs_loop:
-            raise TypeError(_NEEDS_ASYNC)
+            self._tell("real", "a play that is not async", json.dumps(_NEEDS_ASYNC))
+            raise _Abandoned
         while True:
             with self._lock:
                 kind, server, command, member = self._ask("next", results=4) or ["end"] * 4

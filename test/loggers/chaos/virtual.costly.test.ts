@@ -173,7 +173,7 @@ const REJECTED: readonly (readonly [string, Language, readonly Edit[], RegExp])[
     "a play that is not async",
     "python",
     [[PY_TEST, "chaos_test(play,", "chaos_test(lambda run: list(run.steps()),"]],
-    /play must be `async`/,
+    /play must be `async`.*\(TimeIsVirtual\)/s,
   ],
   [
     "a step that never ends",
@@ -255,15 +255,18 @@ test("a Raft that is silent in one run is red, although the other runs are green
   expect([status, output]).toEqual([1, expect.stringMatching(stall)]);
 });
 
-describe("with a doubtful vote in seed 1, and an early commit in seed 3", () => {
+describe("with a doubtful vote in seed 10, and an early commit in seed 12", () => {
   const edits: readonly Edit[] = [
+    // A logged write of the server's own vote would leave no doubt.
+    [JS_TEST, "trace.stored(life, change)", "change"],
+    [JS_TEST, "header, virtual", "virtual"],
     [JS_RAFT, "&& isFree", "&& (isFree || this.peers.length === 2)"],
     [JS_RAFT, "= all[this.majority - 1]", "= all[this.peers.length === 4 ? 0 : this.majority - 1]"],
   ];
 
   test("the seed to repeat is that of the trace which the report explains first", () => {
-    const { output } = play("javascript", "1-3", edits);
-    expect(output).toMatch(/where .*seed-3\.ndjson.*seed-1\.ndjson.*LOCKSTEP_SEEDS=3 /s);
+    const { output } = play("javascript", "10-12", edits);
+    expect(output).toMatch(/where .*seed-12\.ndjson.*seed-10\.ndjson.*LOCKSTEP_SEEDS=12 /s);
   });
 
   test("an allowed trace stays, because the red report names it", () => {
@@ -272,10 +275,10 @@ describe("with a doubtful vote in seed 1, and an early commit in seed 3", () => 
       "virtual: true",
       'virtual: true, check: ["--allow", "voteForRival"]',
     ];
-    const { folder, output } = play("javascript", "1-3", [...edits, allow]);
-    expect(output).toContain("seed-1.ndjson");
+    const { folder, output } = play("javascript", "10-12", [...edits, allow]);
+    expect(output).toContain("seed-10.ndjson");
     const traces = Object.keys(readKept(folder)).filter((name) => name.endsWith(".ndjson"));
-    expect(traces.sort()).toEqual(["seed-1.ndjson", "seed-3.ndjson"]);
+    expect(traces.sort()).toEqual(["seed-10.ndjson", "seed-12.ndjson"]);
   });
 });
 
