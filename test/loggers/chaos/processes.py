@@ -60,4 +60,4 @@ def play(run):
 if sys.argv[1:]:
     serve(*sys.argv[1:])
 else:
-    chaos_test(play, ordered=False, offers=["read"])
+    chaos_test(play, ordered=False, offers=["read"], header={"stores": ["term", "vote", "entries"]})

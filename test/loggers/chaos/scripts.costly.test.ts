@@ -12,8 +12,8 @@ import { createFolder, EXAMPLES, edit } from "./project.ts";
 
 /** Real timers starve on a busy machine. The test must then say so, and accuse nobody. */
 function expectGreenOrStarved({ status, output }: ReturnType<typeof run>): void {
-  expect(output).toMatch(/PASSED: \d+ traces?, certified/);
-  if (status !== 0) expect(output).toContain("Too few runs could be checked for progress");
+  if (status === 0) return expectGreen({ status, output });
+  expect(output.match(/^FAILED .*/gm), output).toEqual([expect.stringContaining("has starved")]);
 }
 
 function expectGreen({ status, output }: ReturnType<typeof run>): void {
@@ -63,7 +63,7 @@ test("servers may be processes, which the test kills", () => {
 test("the test in JavaScript has at most 28 lines beside its logging", () => {
   const lines = readDocument("docs/examples/chaos/chaos.test.mjs").split("\n");
   const isLogging = (line: string) =>
-    /trace\.(sent|received|applied)|\{ trace \}|calls|id: /.test(line);
+    /trace\.(sent|received|applied|stored)|stores: |\{ trace \}|calls|id: /.test(line);
   expect(lines.filter((line) => line !== "" && !isLogging(line)).length).toBeLessThanOrEqual(28);
 });
 
@@ -82,10 +82,10 @@ describe.for([
   ["JavaScript", `node ${join(import.meta.dirname, "cases.mjs")}`],
 ])("in %s", ([, command]) => {
   test.for([
-    ["idle", /failed\.\nNo message has met the network's faults/],
-    ["wraps", /failed\.\nNo message has met the network's faults/],
-    ["early", /seed 1 has not taken all steps/],
-    ["slip", /seed 1 has a mistake in its test\. The answer to c\d+ has the state \[\]/],
+    ["idle", /\(UsesNetwork\)/],
+    ["wraps", /\(UsesNetwork\)/],
+    ["early", /\(TakesAllSteps\)/],
+    ["slip", /\(CallsAreRight\).*The answer to c\d+ has the state \[\]/s],
   ] as const)("the case %s is red", ([name, text]) => {
     const folder = createFolder();
     const { status, output } = run(`${command} ${name}`, folder);

@@ -21,10 +21,13 @@ test("a correct Raft is green, and the report says what it has seen", () => {
   const { status, output, folder } = play("none", `1-${runs}`);
   expect(status, output).toBe(0);
   expect(output).toContain(
-    `chaos: in ${runs} of ${runs} runs, a majority committed and each member caught up\n`,
+    `chaos: in ${runs} of ${runs} runs, a majority committed and served its clients, and each member caught up\n`,
   );
   expect(output).toMatch(/chaos: clients saw \d+ acknowledged commands, \d+ reads, \d+ states\n/);
-  expect(output).not.toMatch(/not checked|never {2}a snapshot/);
+  expect(output).toContain("chaos: these steps took effect: compact, transfer, unplug\n");
+  expect(output.match(/not checked.*|never {2}a snapshot/g)).toEqual(
+    isLong ? null : ["not checked: that each offer works, which needs 6 seeds"],
+  );
   expect(readdirSync(join(folder, "traces"))).toEqual([]);
 });
 
@@ -36,7 +39,6 @@ const BUGS = [
   ["rejectsAtLostLeadership", "RefusedNeverRuns"],
   ["snapshotNotLoaded", "OneHistory"],
   ["snapshotNotLoadedAtRestart", "OneHistory"],
-  ["logIsNotFlushed", "KeepsPromise"],
   ["needsAllVotes", "MajorityElects"],
   ["needsAllCopies", "MajorityCommits"],
   ["givesUpOnFollower", "FollowerGetsEntries"],
@@ -44,6 +46,9 @@ const BUGS = [
   ["neverGoesBack", "FollowerAcceptsEntries"],
   ["repeatsSnapshot", "SnapshotIsInstalled"],
   ["onlyLeaderApplies", "FollowerApplies"],
+  ["answersNoClient", "ClientsAreAnswered"],
+  ["keepsLastRead", "RequestsEnd"],
+  ["appendsTwice", "CommandRunsOnce"],
 ];
 
 /** The first bug of each rule. */
@@ -55,11 +60,18 @@ test.for(TRIED)("the bug %s is red by %s", ([bug = "", rule]) => {
   expect(status).toBe(1);
 });
 
+test("a log that is not flushed breaks KeepsPromise, whichever rule its red line has", () => {
+  const { status, output } = play("logIsNotFlushed", "1-24");
+  expect(output).toMatch(/\nFAILED {2}.*\(KeepsPromise\)|It also breaks KeepsPromise/);
+  expect(status).toBe(1);
+});
+
 test.for([
   ["stateIsFull", /\(StateShowsCommands\)/],
   ["hangsInElection", /\(MajorityElects\).* requests for a vote, and sent nothing/s],
-  ["ignoresArrivals", /mistake in its test\. Messages have arrived over cut links/],
-  ["logsNoApplied", /mistake in its test\. It logs no applied command/],
+  ["ignoresArrivals", /\(LinksAreRight\).* have arrived/s],
+  ["logsNoApplied", /\(LogsApplied\)/],
+  ["swapsEnds", /\(LinksAreRight\).* in their direction only/s],
 ] as const)("%s is red without reads", ([bug, text]) => {
   const { status, output } = play(bug, "1-24", { offers: ["inspect"] });
   expect([status, output]).toEqual([1, expect.stringMatching(text)]);
@@ -68,9 +80,9 @@ test.for([
 test("the first red run ends the test, and `check` gives its verdict again", async () => {
   const { output, folder } = play("needsAllCopies", "2-24");
   expect(output).toContain("To repeat it, put LOCKSTEP_SEEDS=2 before your test's command.");
-  expect(output).toMatch(/led here .*n\d (sent|received) /s);
+  expect(output).toMatch(/led here +n\d up to the red line.*: (sent|got) /s);
   const traces = join(folder, "traces", readdirSync(join(folder, "traces"))[0] ?? "");
-  expect(readdirSync(traces).sort()).toEqual(["seed-2.ndjson", "seed-2.steps"]);
+  expect(readdirSync(traces).sort()).toEqual(["seed-2.ndjson", "seed-2.replay", "seed-2.steps"]);
 
   const { exitCode, stdout } = await lockstepAgain(["check", traces]);
   expect([exitCode, stdout]).toEqual([1, expect.stringContaining("(MajorityCommits)")]);
@@ -91,15 +103,15 @@ test("a quorum that the header declares decides how many servers may be absent",
 
 test("a starved run accuses nobody, is played again, and gives no pass", () => {
   const { status, output, folder } = play("busyMachine", "1");
-  expect(output).toContain("Too few runs could be checked for progress: 0 of 1 seed.");
-  expect([status, output]).toEqual([1, expect.not.stringContaining("FAILED")]);
+  expect(output.match(/^FAILED .*/gm), output).toEqual([expect.stringContaining("has starved")]);
+  expect(status).toBe(1);
   const [kept = ""] = readdirSync(join(folder, "traces"));
-  expect(readdirSync(join(folder, "traces", kept))).toContain("seed-1-again.ndjson");
+  expect(readdirSync(join(folder, "traces", kept))).toContain("seed-1-try-5.ndjson");
 });
 
 test("a server that goes on after its stop fails the test", () => {
   const { output } = play("neverStops", "1-6", { offers: [] });
-  expect(output).toMatch(/did not stop a server: n\d (began an election|went on sending)/);
+  expect(output).toMatch(/\(ServerStops\).*(began an election|went on sending)/s);
 });
 
 test("the plan reads messages by the mapping, and accuses no stall without one", () => {
@@ -117,9 +129,8 @@ test("the plan reads messages by the mapping, and accuses no stall without one",
 test("a test without reads and states says what it has not seen", () => {
   const { status, output } = play("none", "1", { offers: [], ordered: true });
   expect(status, output).toBe(0);
-  expect(output).toMatch(
-    /not checked: that an acknowledged command stays.*\n.*not checked: that a read/,
-  );
+  expect(output).toMatch(/clients saw \d+ acknowledged commands, 0 reads, 0 states\n/);
+  expect(output).toMatch(/not tried, because not offered: (?=.*read)(?=.*inspect)/);
   expect(output).toContain("because the links are ordered");
 });
 

@@ -17,7 +17,8 @@ def play(run):
         if BUG == "ownNames":
             message = {OWN_NAMES.get(name, name): value for name, value in message.items()}
         if run.trace.sent(message["from"], message):
-            arrivals = run.arrivals(message["from"], message["to"], message)
+            ends = message["from"], message["to"]
+            arrivals = run.arrivals(*(reversed(ends) if BUG == "swapsEnds" else ends), message)
             flying.extend([message] if BUG == "ignoresArrivals" else arrivals)
 
     def deliver(message):
