@@ -71,11 +71,21 @@ function saveSource(out: string, name: string, text: string): string {
   return file;
 }
 
+function asObjectType(_: string, name: string, properties: string): string {
+  const fields = properties.replace(
+    / \* @property \{(.+?)\} (\[?)(\w+)\]?(.*)/g,
+    (_, type, isOptional, field, text) =>
+      `${text && `  /**${text} */\n`}  ${field}${isOptional && "?"}: ${type};`,
+  );
+  return ` */\ntype ${name} = {\n${fields}};`;
+}
+
 /** Moves the types of a JavaScript file out of its comments. */
 function asTypeScript(source: string): string {
   return source
     .replace(/\/\*\* @type \{(.+?)\} \*\/\s+(#?\w+)/g, "$2: $1")
     .replace(/\/\*\* @typedef \{(.+)\} (\w+) \*\//g, "type $2 = $1;")
+    .replace(/ \* @typedef \{object\} (\w+)\n((?: \* @property .*\n)+) \*\//g, asObjectType)
     .replace(/ +\* @template (\w+)\n( +\*\/\n +(?:async )?\w+)/g, "$2<$1>")
     .replace(/^(import .* from "\.\/.+)\.mjs";$/gm, '$1.js";');
 }

@@ -43,7 +43,8 @@ export const OF_RUN = {
   StepEnds: forbid("StepEnds"),
   TakesAllSteps: forbid("TakesAllSteps"),
   UsesNetwork: (run) =>
-    run.logged.sent === 0
+    // Without any message, the test's wiring explains a stall better than its Raft.
+    run.logged.sent === 0 && !(hasStalled(run) && run.plan.cluster.servers.length > 1)
       ? NOT_OWED
       : demand(
           run,

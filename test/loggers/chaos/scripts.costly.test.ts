@@ -12,8 +12,9 @@ import { createFolder, EXAMPLES, edit } from "./project.ts";
 
 /** Real timers starve on a busy machine. The test must then say so, and accuse nobody. */
 function expectGreenOrStarved({ status, output }: ReturnType<typeof run>): void {
-  if (status === 0) return expectGreen({ status, output });
-  expect(output.match(/^FAILED .*/gm), output).toEqual([expect.stringContaining("has starved")]);
+  if (status === 0) expectGreen({ status, output });
+  else
+    expect(output.match(/^FAILED .*/gm), output).toEqual([expect.stringContaining("has starved")]);
 }
 
 function expectGreen({ status, output }: ReturnType<typeof run>): void {

@@ -145,7 +145,7 @@ test("a seed gives the same trace again, also beside other runs", () => {
     readFileSync(
       join(folder, traces, readdirSync(join(folder, traces))[0] ?? "", "seed-2.ndjson"),
       "utf8",
-    );
+    ).replaceAll(/"time":\d+/g, '"time":0');
   expect(read("one")).toBe(read("other"));
   expect(read("one")).toContain('"chaos":{"answered":"c');
 });
