@@ -35,11 +35,14 @@ export interface RunOptions extends Pick<PlanOptions, "settings"> {
   readonly mapping: readonly string[];
   /** The path of its files, without an ending. Null if it writes none. */
   readonly stem: string | null;
+  /** Whether an earlier run of its test has used the network. */
+  readonly isWired: boolean;
 }
 
 export class Run {
   readonly script: Script;
   readonly plan: Plan;
+  readonly isWired: boolean;
   readonly recording: Recording | undefined;
   readonly crossings = new Crossings();
   readonly mishaps: NamedLack[] = [];
@@ -60,9 +63,10 @@ export class Run {
   #lastActive: Server;
   #isReviewed = false;
 
-  constructor(script: Script, { settings, mapping, stem }: RunOptions) {
+  constructor(script: Script, { settings, mapping, stem, isWired }: RunOptions) {
     const header = createHeader(settings, script.shape);
     this.script = script;
+    this.isWired = isWired;
     this.recording = stem === null ? undefined : new Recording(stem, header);
     this.plan = new Plan({
       ...script,

@@ -130,10 +130,11 @@ export class ChaosTest {
     const scripts = this.#search ? [await this.#search.next(last)] : await this.#choose(hasLack);
 
     const folder = this.#search?.folder ?? traces?.folder;
-    const mapping = traces?.mapping ?? [];
+    const isWired = this.#options.schedule.totals.usesNetwork;
+    const options = { settings, mapping: traces?.mapping ?? [], isWired };
     this.#runs = scripts
       .filter((script) => script !== undefined)
-      .map((it) => new Run(it, { settings, mapping, stem: folder ? join(folder, it.name) : null }));
+      .map((it) => new Run(it, { ...options, stem: folder ? join(folder, it.name) : null }));
     this.#activeAt.clear();
     this.#noteActivity(null);
     return this.#runs.flatMap(({ id, servers }) => [id, servers.length]).join("\t");

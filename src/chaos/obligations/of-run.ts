@@ -25,6 +25,8 @@ export interface RunEvidence {
   /** How many lines of each kind the test has logged. */
   readonly logged: { readonly sent: number; readonly applied: number };
   readonly usesNetwork: boolean;
+  /** Whether an earlier run of its test has used the network. */
+  readonly isWired: boolean;
   /** Something real that the test has used in virtual time. It may explain a lack of progress. */
   readonly doubt: Lack | undefined;
   /** Whether no further line can come. */
@@ -43,8 +45,7 @@ export const OF_RUN = {
   StepEnds: forbid("StepEnds"),
   TakesAllSteps: forbid("TakesAllSteps"),
   UsesNetwork: (run) =>
-    // Without any message, the test's wiring explains a stall better than its Raft.
-    run.logged.sent === 0 && !(hasStalled(run) && run.plan.cluster.servers.length > 1)
+    run.logged.sent === 0 && !mayBeUnwired(run)
       ? NOT_OWED
       : demand(
           run,
@@ -89,6 +90,11 @@ export const OF_RUN = {
 
 function hasStalled({ plan }: RunEvidence): boolean {
   return plan.setback !== undefined && plan.setback !== STARVED;
+}
+
+/** In a test that has never had a message, its wiring explains a stall better than its Raft. */
+function mayBeUnwired(run: RunEvidence): boolean {
+  return hasStalled(run) && !run.isWired && run.plan.cluster.servers.length > 1;
 }
 
 /** Evidence may come until the calm phases have ended. */

@@ -37,13 +37,18 @@ export class Totals {
   readonly situations = new Map<PlannedSituation, number>();
   readonly crossings = countNoCrossings();
   readonly timeouts: number[] = [];
+  usesNetwork = false;
   usesStorage = false;
 
   constructor(settings: Settings) {
     this.settings = settings;
   }
 
-  add(seed: number, { plan, crossings, usesStorage }: Played, { isMet, lacks }: Review): void {
+  add(
+    seed: number,
+    { plan, crossings, usesNetwork, usesStorage }: Played,
+    { isMet, lacks }: Review,
+  ): void {
     const { servers, requests, effects } = plan.cluster;
     this.runs++;
     this.finished += Number(isMet);
@@ -68,6 +73,7 @@ export class Totals {
       this.crossings[name as Crossing].arrived += arrived;
     }
     if (this.timeouts.length < MAX_TIMEOUTS) this.timeouts.push(...plan.pace.timeouts);
+    this.usesNetwork ||= usesNetwork;
     this.usesStorage ||= usesStorage;
   }
 }

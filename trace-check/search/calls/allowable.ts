@@ -37,21 +37,15 @@ export function allowableRules(): readonly string[] {
   return names;
 }
 
-/** The rules, the safe designs, the assumptions, and what a certificate or a chaos test may lack. */
+/** The rules, the safe designs, the assumptions, and the causes of a missing certificate. */
 export function allowableNames(): readonly string[] {
-  return [
-    ...allowableRules(),
-    ...Object.keys(DISK_RULES),
-    ...DESIGN_NAMES,
-    ...ACCEPTABLE_CAUSES,
-    ...LACKS,
-  ];
+  return [...allowableRules(), ...Object.keys(DISK_RULES), ...DESIGN_NAMES, ...ACCEPTABLE_CAUSES];
 }
 
 /** Whether it names a rule, a rule in one handler, a safe design, or what a certificate lacks. */
 export function isAllowable(name: string): boolean {
   return (
-    [...Object.keys(DISK_RULES), ...DESIGN_NAMES, ...ACCEPTABLE_CAUSES, ...LACKS].includes(name) ||
+    [...Object.keys(DISK_RULES), ...DESIGN_NAMES, ...ACCEPTABLE_CAUSES].includes(name) ||
     allowableRules().includes(omitHandler(`${name}`))
   );
 }
@@ -65,7 +59,9 @@ export function faultInAllowed(
   rules: readonly string[],
   more: readonly string[] = [],
 ): readonly [string, string] | null {
-  const rule = rules.find((each) => !isAllowable(each) && !more.includes(each));
+  // What a chaos test may lack is no rule of a step. The fuzzer has one of those names for a demand.
+  const others = [...more, ...LACKS];
+  const rule = rules.find((each) => !isAllowable(each) && !others.includes(each));
   if (rule === undefined) return null;
   if (rule === "applied" || Object.hasOwn(OUTCOME_PROPERTIES, rule)) {
     const problem = `${rule} is a property of the outcome, and cannot be allowed`;
@@ -80,7 +76,7 @@ export function faultInAllowed(
     ? `Write a rule before the @, and after it one of ${HANDLERS.join(", ")}`
     : `Use the name of a rule that a report calls false, or of a design or an assumption that it advises${orDemand}`;
   return [
-    `${JSON.stringify(rule)} is not a rule${suggestion(rule, [...allowableNames(), ...more])}`,
+    `${JSON.stringify(rule)} is not a rule${suggestion(rule, [...allowableNames(), ...others])}`,
     remedy,
   ];
 }
