@@ -50,6 +50,8 @@ const WIRE = {
 
 /** No sentences, but source code, markup, marks in files, and names that users write or store. */
 const SYNTAX = {
+  "src/chaos/read-tape.ts": 16,
+  "src/cli/check/chaos/rows.ts": 1,
   "src/cli/explore/page-text.ts": 1,
   "src/cli/explore/site.ts": 2,
   "src/cli/lab/program.ts": 1,
@@ -70,7 +72,7 @@ const SYNTAX = {
   "src/tla/model-check/first/random/random-search.ts": 1,
   "tools/build/page.ts": 1,
   "trace-check/read/mapping/guess/field-names.ts": 7,
-  "trace-check/read/mapping/guess/kind.ts": 2,
+  "trace-check/read/mapping/guess/kind.ts": 3,
   "trace-check/read/mapping/guess/lines.ts": 1,
   "trace-check/report/formats/unread-advice.ts": 2,
   "trace-check/run/expectations.ts": 1,
