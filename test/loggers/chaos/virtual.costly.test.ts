@@ -288,6 +288,7 @@ test("a stall is found on a clock that the test simulates itself", () => {
     [JS_TEST, "await wait();", "await null;"],
     [JS_TEST, "const wait = () => setTimeout(ELECTION_TIMEOUT / 10);", "const wait = () => {};"],
   ]);
-  const stall = /\(MajorityElects\).*Nobody campaigned in 600 waits/s;
+  // Without any message, the report cannot tell the waits from the wiring, and names both.
+  const stall = /\(UsesNetwork\).*\salso\s.*MajorityElects/s;
   expect([status, output]).toEqual([1, expect.stringMatching(stall)]);
 });
