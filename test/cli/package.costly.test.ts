@@ -205,7 +205,7 @@ describe("the package, installed elsewhere", () => {
     writeFileSync(join(elsewhere, "chaos.ts"), program);
     expect(await compile("chaos.ts")).toMatchObject({ exitCode: 0, stdout: "" });
     const { stdout } = await runProgram(process.execPath, ["chaos.js"], { cwd: elsewhere });
-    expect(stdout).toMatch(/The chaos test failed.*FAILED .*\(UsesNetwork\)/s);
+    expect(stdout).toMatch(/The chaos test failed.*FAILED .*\(LogsMessages\)/s);
   });
 
   test("its servers and clients have types that need no others: neither @types/node nor the browser's", async () => {
