@@ -17,6 +17,8 @@ ProofNext    == Next
 Shapes       == PlainShapes
 Types        == <<RaftTypes, OnlyRaftMessages>>
 Lemmas       == <<RaftInvariant, MajorityLemmas>>
-Consequences == <<RaftConsequences, TypeOK>>
-Steps        == <<RaftSteps, CommitIndexGrowsStep, LastAppliedGrowsStep>>
+Consequences == <<RaftConsequences, TypeOK, AppliesOnlyCommitted>>
+Steps        == <<RaftSteps, CommitIndexGrowsStep, LastAppliedGrowsStep, CommittedStaysStep>>
+
+AppliesOnlyCommittedBy == <<StateMachineSafety>>
 =============================================================================
