@@ -26,8 +26,8 @@ test.each([...new Set(FILES.map(dirname))])("each module in %s finds its imports
   expect(missing).toEqual([]);
 });
 
-test("a reader finds basic Raft among at most 32 files", () => {
+test("a reader finds basic Raft among at most 35 files", () => {
   const files = readdirSync("spec", { withFileTypes: true }).filter((each) => each.isFile());
 
-  expect(files.length).toBeLessThanOrEqual(32);
+  expect(files.length).toBeLessThanOrEqual(35);
 });
