@@ -11,6 +11,7 @@ const FIGURE_3 = [
   "LogMatching",
   "LeaderCompleteness",
   "StateMachineSafety",
+  "AppliedEntriesAgree",
 ];
 
 const [, SECTION = ""] =
