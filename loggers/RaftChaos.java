@@ -224,7 +224,8 @@ public final class RaftChaos {
     }
     var faults = new FaultyNetwork.Faults(plan, Integer.parseInt(reply[0]), List.of(Arrays.copyOfRange(reply, 3, reply.length)));
     faults.ask("state");
-    Server server = new Server(faults, faults.names.get(Integer.parseInt(reply[1])), electionTimeoutMs, reply[2].equals("1"));
+    List<String> voters = faults.names.subList(0, Integer.parseInt(plan.ask("begin\t" + reply[0])[0]));
+    Server server = new Server(faults, voters, faults.names.get(Integer.parseInt(reply[1])), electionTimeoutMs, reply[2].equals("1"));
     Thread.setDefaultUncaughtExceptionHandler((thread, error) -> server.report(error, server.name));
     return server;
   }
@@ -234,13 +235,16 @@ public final class RaftChaos {
     public final int seed;
     /** The servers of this run. */
     public final List<String> servers;
+    /** Those of the servers that are in the first configuration. */
+    public final List<String> voters;
     final FaultyNetwork.Faults faults;
     private final long waitNanos;
 
-    private Reporter(FaultyNetwork.Faults faults, long electionTimeoutMs) {
+    private Reporter(FaultyNetwork.Faults faults, List<String> voters, long electionTimeoutMs) {
       this.faults = faults;
       seed = faults.seed;
       servers = faults.names;
+      this.voters = voters;
       waitNanos = FaultyNetwork.toWaitNanos(electionTimeoutMs);
     }
 
@@ -309,12 +313,9 @@ public final class RaftChaos {
   public static final class Run extends Reporter {
     /** It logs and disturbs the messages. Call its {@code start} at each start of a server. */
     public final FaultyNetwork network;
-    /** Those of the servers that are in the first configuration. */
-    public final List<String> voters;
 
     private Run(FaultyNetwork.Faults faults, List<String> voters, long electionTimeoutMs, boolean isOrdered) {
-      super(faults, electionTimeoutMs);
-      this.voters = voters;
+      super(faults, voters, electionTimeoutMs);
       network = new FaultyNetwork(new RaftTrace.Wire(faults::log), faults, electionTimeoutMs, isOrdered, this::report);
     }
 
@@ -361,8 +362,8 @@ public final class RaftChaos {
     public final RaftTrace.Wire.Life trace;
     private final FaultyNetwork.Endpoint endpoint;
 
-    private Server(FaultyNetwork.Faults faults, String name, long electionTimeoutMs, boolean isOrdered) {
-      super(faults, electionTimeoutMs);
+    private Server(FaultyNetwork.Faults faults, List<String> voters, String name, long electionTimeoutMs, boolean isOrdered) {
+      super(faults, voters, electionTimeoutMs);
       this.name = name;
       trace = new RaftTrace.Wire(faults::log).life(name);
       // This network only makes the faults. Its own lines go nowhere.

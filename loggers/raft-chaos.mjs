@@ -132,6 +132,7 @@ export function join(/** @type {string} */ address) {
   if (seed === undefined)
     throw new Error("The chaos test does not know this address. Ask for a new one at each start.");
   const run = new ChaosRun(plan, Number(seed), servers, ordered === "1");
+  run.voters = servers.slice(0, Number(plan.ask(["begin", seed])[0]));
   run._ask("state");
   takeUncaught((error) => run.report(error, servers[Number(place)]));
   return run;

@@ -662,7 +662,9 @@ inline std::pair<Run, std::string> join(const std::string& address) {
   Links links = reply[2] == "1" ? Links::ordered : Links::unordered;
   auto state = std::make_shared<detail::State>(pipe, reply[0], Texts(reply.begin() + 3, reply.end()), links);
   state->ask("state", "");
-  return {Run(state), state->names[std::stoul(reply[1])]};
+  Run run(state);
+  run.voters.assign(state->names.begin(), state->names.begin() + std::stol(pipe->ask("begin\t" + reply[0]).at(0)));
+  return {run, state->names[std::stoul(reply[1])]};
 }
 
 namespace detail {

@@ -126,6 +126,7 @@ def join(address):
     if not (fields := plan.ask("join", key)):
         raise RuntimeError("The chaos test does not know this address. Ask for a new one at each start.")
     run = ChaosRun(plan, int(fields[0]), fields[3:], fields[2] == "1")
+    run._begin()
     run._ask("state")
     report = lambda error: run.report(error, run.servers[int(fields[1])])
     threading.excepthook = lambda ended: report(ended.exc_value)

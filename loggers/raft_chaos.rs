@@ -189,7 +189,9 @@ impl ChaosRun<String> {
         let reply = lock(&pipe).ask(&format!("join\t{key}")).unwrap_or_default();
         let [seed, server, is_ordered, names @ ..] = &reply[..] else { return Err(invalid()) };
         let links = if is_ordered == "1" { Links::Ordered } else { Links::Unordered };
-        let run = ChaosRun::open(&pipe, parse(seed), names, links, false);
+        let begun = lock(&pipe).ask(&format!("begin\t{seed}")).unwrap_or_default();
+        let voters = names[..parse(begun.first().ok_or_else(invalid)?)].to_vec();
+        let run = ChaosRun { voters, ..ChaosRun::open(&pipe, parse(seed), names, links, false) };
         run.shared.ask(&mut lock(&run.shared.state), "state", "", 1);
         watch_panics(&pipe);
         Ok((run, names[parse::<usize>(server)].clone()))

@@ -550,6 +550,10 @@ func Join(address string, electionTimeout time.Duration) (*ChaosRun, error) {
 	run := newRun(f)
 	place, _ := strconv.Atoi(reply[1])
 	run.Server = f.servers[place]
+	if begun := p.ask("begin", reply[0]); len(begun) > 0 {
+		voters, _ := strconv.Atoi(begun[0])
+		run.Voters = slices.Clone(f.servers[:voters])
+	}
 	return run, nil
 }
 

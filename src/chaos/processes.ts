@@ -82,7 +82,8 @@ export class Processes {
 
 function take(socket: Socket, run: Run, word: string, fields: readonly string[]): void {
   const question = word !== "next" && Object.hasOwn(QUESTIONS, word) ? QUESTIONS[word] : undefined;
-  if (question !== undefined) socket.write(`${answerQuestion(run, question, fields)}\n`);
+  if (word === "begin") socket.write(`${run.describeBeginning()}\n`);
+  else if (question !== undefined) socket.write(`${answerQuestion(run, question, fields)}\n`);
   else if (Object.hasOwn(NOTICES, word)) orFail(run, () => NOTICES[word]?.(run, fields));
   else socket.destroy();
 }

@@ -97,6 +97,11 @@ export class Run {
     return this.hasTakenAll ? "after its last step" : "before its first step";
   }
 
+  /** The reply to the question `begin`. @param news what the client prints */
+  describeBeginning(news = ""): string {
+    return `${this.script.shape.voters}\t${this.seed}\t${news}`;
+  }
+
   /** Ends the test's step, and gives the next. Undefined after the last. */
   next(): Step | undefined {
     this.#requireJoined();

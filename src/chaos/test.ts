@@ -168,10 +168,10 @@ export class ChaosTest {
     return this.#search;
   }
 
-  #beginRun({ script }: Run): string {
+  #beginRun(run: Run): string {
     const news = this.#news;
     this.#news = "";
-    return `${script.shape.voters}\t${script.seed}\t${news}`;
+    return run.describeBeginning(news);
   }
 
   /** @returns whether one of its runs lacks something */

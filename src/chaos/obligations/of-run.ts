@@ -45,21 +45,14 @@ export const OF_RUN = {
   StepEnds: forbid("StepEnds"),
   TakesAllSteps: forbid("TakesAllSteps"),
   UsesNetwork: (run) =>
-    run.logged.sent === 0 && !mayBeUnwired(run)
+    run.logged.sent === 0
       ? NOT_OWED
       : demand(
           run,
           run.usesNetwork,
           `It has logged ${counted(run.logged.sent, "sent message")}, and asked for the fate of none`,
         ),
-  LogsMessages: (run) =>
-    run.usesNetwork
-      ? demand(
-          run,
-          run.logged.sent > 0,
-          "It has passed messages through the network, and logged none as sent",
-        )
-      : NOT_OWED,
+  LogsMessages: weighMessages,
   LogsApplied: weighApplied,
   // The whole test shows the pace. But a wrong one explains a stall, and a stall ends the test.
   WaitsFitPace: (run) =>
@@ -92,9 +85,14 @@ function hasStalled({ plan }: RunEvidence): boolean {
   return plan.setback !== undefined && plan.setback !== STARVED;
 }
 
-/** In a test that has never had a message, its wiring explains a stall better than its Raft. */
-function mayBeUnwired(run: RunEvidence): boolean {
-  return hasStalled(run) && !run.isWired && run.plan.cluster.servers.length > 1;
+function weighMessages(run: RunEvidence): Standing {
+  const { servers, now } = run.plan.cluster;
+  if (run.logged.sent > 0) return SHOWN;
+  if (run.usesNetwork)
+    return demand(run, false, "It has passed messages through the network, and logged none");
+  // If other runs of the test have had messages, the silence is a stall of the Raft.
+  if (run.isWired || servers.length === 1) return NOT_OWED;
+  return demand(run, false, `No server has sent a message in ${counted(now, "wait")}`);
 }
 
 /** Evidence may come until the calm phases have ended. */

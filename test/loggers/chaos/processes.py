@@ -22,7 +22,7 @@ def serve(me, address, folder, descriptor, ports):
                 own.sendto(json.dumps(each).encode(), ("127.0.0.1", json.loads(ports)[each["to"]]))
 
     run, own = join(address), socket.socket(fileno=int(descriptor))
-    server = small_raft.Server(me, run.servers, folder, send, run.trace.applied, run.before_write, run.trace.stored)
+    server = small_raft.Server(me, run.voters, folder, send, run.trace.applied, run.before_write, run.trace.stored)
     while True:
         message = json.loads(own.recv(65536))
         if message["type"] == "propose":

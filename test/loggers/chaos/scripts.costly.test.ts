@@ -83,8 +83,8 @@ describe.for([
   ["JavaScript", `node ${join(import.meta.dirname, "cases.mjs")}`],
 ])("in %s", ([, command]) => {
   test.for([
-    ["idle", /\(UsesNetwork\)/],
-    ["wraps", /\(UsesNetwork\)/],
+    ["idle", /\(LogsMessages\)/],
+    ["wraps", /\(LogsMessages\)/],
     ["early", /\(TakesAllSteps\)/],
     ["slip", /\(CallsAreRight\).*The answer to c\d+ has the state \[\]/s],
   ] as const)("the case %s is red", ([name, text]) => {

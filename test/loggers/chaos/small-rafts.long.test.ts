@@ -4,15 +4,29 @@ import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { ROOT } from "../../docs/documents.ts";
 import { BUGS } from "./bugs.ts";
+import { PRE_VOTE } from "./pre-vote.ts";
 import { createFolder, EXAMPLES, edit, type Language } from "./project.ts";
 
 const MAX_RUNS = 600;
 const GREEN_RUNS = 120;
+const REPLAYS = 10;
+
+const RAFTS = [
+  { name: "Python", language: "python", edits: [] },
+  { name: "JavaScript", language: "javascript", edits: [] },
+  { name: "JavaScript with pre-votes", language: "javascript", edits: PRE_VOTE },
+] as const;
 
 /** The CPU time includes the check. */
-function runSeeds(language: Language, folder: string, runs: number) {
+function play(language: Language, folder: string, variables: NodeJS.ProcessEnv) {
   const LOCKSTEP = join(ROOT, "dist/lockstep.mjs");
-  const env = { ...process.env, LOCKSTEP, LOCKSTEP_SEEDS: `1-${runs}`, LOCKSTEP_SHRINK: "0" };
+  const env = {
+    ...process.env,
+    LOCKSTEP,
+    LOCKSTEP_SHRINK: "0",
+    LOCKSTEP_COLUMNS: "0",
+    ...variables,
+  };
   const script = `${EXAMPLES[language].command} 2>&1; status=$?; times >&2; exit $status`;
   const { status, stdout, stderr } = spawnSync("sh", ["-c", script], {
     cwd: folder,
@@ -24,26 +38,46 @@ function runSeeds(language: Language, folder: string, runs: number) {
     (sum, [, minutes, rest]) => sum + 60 * Number(minutes) + Number(rest),
     0,
   );
-  return { status, output: stdout, seconds };
+  // An edited Raft may throw before a message shows its bug. The unchanged one never does.
+  const [, rule, missing] = /FAILED {2}.*\((\w+)\)|(UNCERTIFIED)/.exec(stdout) ?? [];
+  return { status, output: stdout, seconds: seconds.toFixed(1), cause: rule ?? missing };
 }
 
-describe.for(["python", "javascript"] as const)("the small Raft in %s", (language) => {
-  test.for(Object.entries(BUGS))("is red without the rule: %s", ([rule, edits]) => {
+describe.for(RAFTS)("the small Raft in $name", ({ name, language, edits }) => {
+  function create(bug?: readonly [string, string]): string {
     const folder = createFolder();
-    edit(folder, EXAMPLES[language].raft, edits[language]);
-    const { status, output, seconds } = runSeeds(language, folder, MAX_RUNS);
-    // An edited Raft may throw before a message shows its bug. The unchanged one never does.
-    const [cause] =
-      /FAILED {2}.*\(\w+\)|UNCERTIFIED: .*|had an error \(NoError\)/.exec(output) ?? [];
+    for (const each of [...(bug ? [bug] : []), ...edits])
+      edit(folder, EXAMPLES[language].raft, each);
+    return folder;
+  }
+
+  test.for(Object.entries(BUGS))("is red without the rule: %s", ([rule, bug]) => {
+    const seeds = { LOCKSTEP_SEEDS: `1-${MAX_RUNS}` };
+    const { status, output, seconds, cause } = play(language, create(bug[language]), seeds);
     const [seed] = /LOCKSTEP_SEEDS=[\d-]+/.exec(output) ?? [];
-    console.log(`${language}, ${rule}: ${seed}, ${seconds.toFixed(1)} CPU seconds, ${cause}`);
+    console.log(`${name}, ${rule}: ${seed}, ${seconds} CPU seconds, ${cause}`);
     expect(cause, output).toBeDefined();
     expect(status).toBe(1);
   });
 
   test("is green unchanged", () => {
-    const { status, output } = runSeeds(language, createFolder(), GREEN_RUNS);
+    const { status, output } = play(language, create(), { LOCKSTEP_SEEDS: `1-${GREEN_RUNS}` });
     expect(status, output).toBe(0);
     expect(output).toMatch(/PASSED: \d+ traces, certified/);
   });
+});
+
+test.for(Object.entries(BUGS))("the short run repeats without the rule: %s", ([rule, bug]) => {
+  const folder = createFolder();
+  edit(folder, EXAMPLES.javascript.raft, bug.javascript);
+  const red = play("javascript", folder, { LOCKSTEP_SEEDS: `1-${MAX_RUNS}`, LOCKSTEP_SHRINK: "" });
+  const [, size] = /The short run has (.*?)\. It has repeated/.exec(red.output) ?? [];
+  const [, LOCKSTEP_REPLAY] = /LOCKSTEP_REPLAY=(\S+\.replay)/.exec(red.output) ?? [];
+  console.log(`short run, ${rule}: ${size}, ${red.seconds} CPU seconds with the test`);
+  expect(size, red.output).toBeDefined();
+
+  const replay = () => play("javascript", folder, { LOCKSTEP_REPLAY }).cause;
+  expect(Array.from({ length: REPLAYS }, replay)).toEqual(new Array(REPLAYS).fill(red.cause));
+  const repaired = play("javascript", createFolder(), { LOCKSTEP_REPLAY });
+  expect(repaired.status, repaired.output).toBe(0);
 });

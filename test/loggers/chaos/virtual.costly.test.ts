@@ -289,6 +289,6 @@ test("a stall is found on a clock that the test simulates itself", () => {
     [JS_TEST, "const wait = () => setTimeout(ELECTION_TIMEOUT / 10);", "const wait = () => {};"],
   ]);
   // Without any message, the report cannot tell the waits from the wiring, and names both.
-  const stall = /\(UsesNetwork\).*\salso\s.*MajorityElects/s;
+  const stall = /\(LogsMessages\).*step\s+wait.*\salso\s.*MajorityElects/s;
   expect([status, output]).toEqual([1, expect.stringMatching(stall)]);
 });

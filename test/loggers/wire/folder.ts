@@ -2,6 +2,7 @@
 import { spawnSync } from "node:child_process";
 import { cpSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { stripVTControlCharacters } from "node:util";
 import { makeTemporaryFolder } from "../../temporary.ts";
 
 const ROOT = join(import.meta.dirname, "../../..");
@@ -35,5 +36,6 @@ export function run(command: string, cwd: string, more: NodeJS.ProcessEnv = {}) 
   const own = { LOCKSTEP: join(ROOT, "dist", "lockstep.mjs"), LOCKSTEP_SHRINK: "0" };
   const env = { ...process.env, ...own, ...more };
   const { status, stdout, stderr } = spawnSync(program, args, { cwd, env, encoding: "utf8" });
-  return { status, output: stdout + stderr };
+  // A test runner may color its output, also into a pipe.
+  return { status, output: stripVTControlCharacters(stdout + stderr) };
 }

@@ -73,8 +73,8 @@ export const WIRING_RULES = {
   ),
   LogsMessages: wiring(
     "has logged no message",
-    "The test must log each message.",
-    "Give each to run.trace.sent, and to run.trace.received.",
+    "The servers must send messages, and the test must log each.",
+    "Give each to run.trace.sent and run.trace.received. If none is sent, see that the step start starts a server, and that the step wait lets its time pass.",
   ),
   LogsApplied: {
     ...wiring(

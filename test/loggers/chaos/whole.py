@@ -1,0 +1,84 @@
+"""python3 whole.py CLASS OFFER... runs a class of this file in simulated time. Each but Server has one bug."""
+
+import collections
+import random
+import sys
+import types
+
+from raft_chaos import chaos_test
+from whole_raft import Server
+
+
+class IgnoresAdd(Server):
+    def add(self, member):
+        pass
+
+
+class IgnoresTransfer(Server):
+    def transfer(self, member):
+        pass
+
+
+class IgnoresCompact(Server):
+    def compact(self, _):
+        pass
+
+
+class HasNoSessions(Server):
+    def execute(self, command):
+        self.state.append(command)
+
+
+class RejectsRetries(Server):
+    def propose(self, command):
+        self.host.refused(command) if command in self.state else super().propose(command)
+
+
+class ReadsAloneAtOnce(Server):
+    """A sole voter needs no confirmation, but its state is old after a restart."""
+
+    def read(self, id):
+        self.inspect(id) if self.voters() == [self.me] else super().read(id)
+
+
+class DropsEarlyReads(Server):
+    def read(self, id):
+        if self.role == "leader" and self.commit_index >= self.first_own:
+            super().read(id)
+
+
+def play(run):
+    def call(me, method, *arguments):
+        try:
+            if me in servers:
+                getattr(servers[me], method)(*arguments)
+        except Exception as error:
+            run.report(error, me)
+            del servers[me]
+
+    def send(message):
+        if run.trace.sent(message["from"], message):
+            flying.extend(run.arrivals(message["from"], message["to"], message))
+
+    random.seed(run.seed)
+    servers, disks, flying, now = {}, collections.defaultdict(dict), collections.deque(), 0
+    calls = {name: getattr(run, name) for name in ("answered", "refused", "before_write")}
+    host = types.SimpleNamespace(send=send, applied=run.trace.applied, **calls)
+    for kind, me, command, member in run.steps():
+        if kind == "start":
+            servers[me] = globals()[sys.argv[1]](me, run.voters, disks[me], host, now)
+        elif kind in ("stop", "unplug"):
+            servers.pop(me, None)
+        elif kind != "wait":
+            call(me, "step", kind, command, member)
+        else:
+            now += 0.1
+            for server in list(servers):
+                call(server, "tick", now)
+        while flying:
+            message = flying.popleft()
+            if message["to"] in servers and run.trace.received(message["to"], message):
+                call(message["to"], "handle", message)
+
+
+chaos_test(play, ordered=False, virtual="own", offers=sys.argv[2:])
