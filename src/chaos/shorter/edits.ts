@@ -18,6 +18,8 @@ export type Tries<Result = void> = Generator<Try, Result, Found | undefined>;
 
 /** How many other seeds come before the edits. A short red seed is a better start than a long one. */
 const FIRST_SEEDS = 16;
+/** The fewest last items that a try keeps, and how many tries each such length gets. */
+const [SHORTEST_END, TIMINGS] = [12, 8];
 /** The search ends after so many tries without a gain. */
 const PATIENCE = 150;
 /** A few more waits let the red line come a little later. */
@@ -81,6 +83,7 @@ export class Edits {
   /** For a test whose runs repeat: removes faults, steps and servers. */
   *all(): Tries {
     yield* this.#try(this.best.tape.items.filter(({ kind }) => kind === "calm"));
+    yield* this.#keepEnds();
     yield* this.seeds(FIRST_SEEDS);
     for (let round = 0; this.#misses < PATIENCE; round++) {
       for (const kind of round < 2 ? KINDS : [])
@@ -93,6 +96,21 @@ export class Edits {
       }
       yield* this.seeds(2);
     }
+  }
+
+  /** Many bugs need only the last faults. Such tries are short, so each gets several timings. */
+  *#keepEnds(): Tries {
+    const { items } = this.best.tape;
+    const all = items.filter(({ kind }) => kind !== "inspect");
+    for (let size = SHORTEST_END; 2 * size < all.length; size *= 2)
+      for (let turn = 0; turn < TIMINGS; turn++) {
+        const from = all.length - size - this.#random.below(size);
+        const cut = all.slice(0, from).findLast(({ kind }) => kind === "cut");
+        // The end may need a leader with entries, or a cluster that has none yet.
+        const opening = turn % 2 === 0 ? [] : [...PADDING, ...(cut ? [cut] : [])];
+        const chance = 1 + this.#random.below(1e6);
+        if (yield* this.#try([...opening, ...all.slice(from)], { chance })) return;
+      }
   }
 
   *#dropServers(round: number): Tries {

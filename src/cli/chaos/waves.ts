@@ -43,10 +43,10 @@ export class Waves implements Checker {
 
   listRed(): readonly RedTrace[] {
     const result = this.#conclude(this.combine());
-    const first = findFirstRed(result);
+    const first = findFirstRed(result)?.name;
     return result.rows
       .filter(({ accepted }) => !accepted)
-      .toSorted((one, other) => Number(other === first) - Number(one === first))
+      .toSorted((one, other) => Number(other.name === first) - Number(one.name === first))
       .flatMap((row) => {
         const cause = this.#findCause(result, row);
         return cause === undefined ? [] : [{ file: row.name, cause }];

@@ -76,8 +76,11 @@ test.for(Object.entries(BUGS))("the short run repeats without the rule: %s", ([r
   console.log(`short run, ${rule}: ${size}, ${red.seconds} CPU seconds with the test`);
   expect(size, red.output).toBeDefined();
 
-  const replay = () => play("javascript", folder, { LOCKSTEP_REPLAY }).cause;
-  expect(Array.from({ length: REPLAYS }, replay)).toEqual(new Array(REPLAYS).fill(red.cause));
+  // A replay goes on after its red line, so its report may begin with a consequence.
+  for (let left = REPLAYS; left > 0; left--) {
+    const { status, output } = play("javascript", folder, { LOCKSTEP_REPLAY });
+    expect([status, output]).toEqual([1, expect.stringContaining(red.cause ?? "a cause")]);
+  }
   const repaired = play("javascript", createFolder(), { LOCKSTEP_REPLAY });
   expect(repaired.status, repaired.output).toBe(0);
 });

@@ -87,6 +87,13 @@ const OF_RULE: Readonly<Record<string, string>> = {
   SnapshotHasVoters: "has a snapshot with the wrong voters",
   CompactedEntriesAgree: "took a step after which a snapshot contradicts a leader's log",
 
+  // Disks.
+  TermIsStored: "showed a term that its disk lacks",
+  VoteIsStored: "gave a vote that its disk lacks",
+  EntryIsStored: "is counted for an entry that its disk lacks",
+  CommitIsStored: "committed an entry that too few disks have",
+  VotersAreStored: "led by other voters than its log names",
+
   // Progress.
   MajorityElects: "stalled: a majority elected no leader",
   MajorityCommits: "stalled: it did not commit with a majority",
