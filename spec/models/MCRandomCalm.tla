@@ -36,8 +36,12 @@ RandomCalmAnyStep == Next
 
 RandomCalmInit == Init /\ left = IdealBudget /\ inFlight = {} /\ isIdeal = FALSE /\ randomMove = 0
 
+\* The two ends of a move.  The command writes a move for each new action between them.
+RandomCalmRests   == UNCHANGED <<left, inFlight, isIdeal, randomMove>>
+RandomCalmWatches == TRUE
+
 RandomCalmNext ==
-  /\ UNCHANGED <<left, inFlight, isIdeal, randomMove>>
+  /\ RandomCalmRests
   /\ IF RandomMoveIs("surprise") THEN RandomCalmAnyStep
      ELSE RandomMoveOf(randomMove.server, randomMove.peer) /\ CalmStepIsAllowed
 =============================================================================

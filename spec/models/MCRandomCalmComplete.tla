@@ -53,8 +53,20 @@ RandomCalmAnyStep ==
 RandomCalmInit ==
   CompleteInit /\ left = Nothing /\ waiting = {} /\ latest = {} /\ ClientsSawNothing /\ randomMove = 0
 
+\* For ClientsWatch, if a new action answers reads.  Those need not wait in `reads`.  But a read
+\* with committedBefore = n has begun after the step that committed the entry n.
+ClientsWatchAnyRead ==
+  LET shown == {clientsSaw.upTo} \cup AnsweredIndexes'
+      grown == (Len(committed) + 1) .. Len(committed')
+  IN  clientsSaw' = [upTo   |-> CHOOSE index \in shown : \A other \in shown : other <= index,
+                     atRead |-> clientsSaw.atRead \cup {<<n, clientsSaw.upTo>> : n \in grown}]
+
+\* The two ends of a move.  The command writes a move for each new action between them.
+RandomCalmRests   == UNCHANGED <<left, waiting, latest, randomMove>>
+RandomCalmWatches == ClientsWatch
+
 RandomCalmNext ==
-  /\ UNCHANGED <<left, waiting, latest, randomMove>>
+  /\ RandomCalmRests
   /\ IF RandomMoveIs("surprise") THEN RandomCalmAnyStep
      ELSE RandomMoveOf(randomMove.server, randomMove.peer) /\ CalmStepIsAllowed /\ ClientsWatch
 =============================================================================

@@ -67,18 +67,8 @@ FactsOfReadsBy ==
   <<ReadsAreBehind, EnoughConfirmersDecide, ConfirmedReadsAreFresh, LargerSetHasMore, OnlyLeadersHaveReads>>
 ReadsAreBehindBy == <<CommitIndexesAreTrue>>
 
-\* The three lists of RaftCompleteProof, with these at their ends.
-LemmasInstead ==
-  <<RaftInvariant, MembershipInvariant, SnapshotsArePrefixes, ReadsTypeOK, OnlyLeadersHaveReads,
-    SuccessorsAreRecorded, NoRoundIsAhead, StaleReadsStayUnconfirmed, ReadsSeeWhatWasCommitted,
-    ReadsAreBehind>>
-
-ConsequencesInstead ==
-  <<MembershipConsequences, UnknownCommitsAreLater, SuccessorIsNear, EnoughConfirmersDecide,
-    ConfirmedReadsAreFresh, ElectionSafety, LogMatching, LeaderCompleteness, AppliedEntriesAgree,
-    AppliedIsCommitted, CommitIndexWithinLog, MatchIndexIsTrue, NextIndexAboveMatchIndex,
-    CompactedEntriesAgree, SnapshotIsCommitted, FactsOfServers, FactsOfMessages, FactsOfReads,
-    FactsOfClients>>
-
-StepsInstead == <<RaftSteps, SnapshotGrowsStep, SuccessiveMajoritiesMeetStep, ProposalsStayStep>>
+\* These follow the lists of RaftCompleteProof.
+MoreLemmas       == <<ReadsAreBehind>>
+MoreConsequences == <<FactsOfServers, FactsOfMessages, FactsOfReads, FactsOfClients>>
+MoreSteps        == <<ProposalsStayStep>>
 =============================================================================

@@ -122,12 +122,12 @@ Guards(e, s) ==
     [] e.action = "HandleConfirmLeadershipResponse" ->
          ReceiptGuards(s, e.received[1], ConfirmLeadershipResponse)
     [] e.action = "AnswerRead" ->
-         LET asked == [round |-> e.readRound, index |-> e.index]
+         LET readOfEvent == [round |-> e.readRound, index |-> e.index]
          IN  << RoleGuard(s, Leader),
                 <<"reads", ReadsNamed(e, s) # {},
-                  {[round |-> read.round, index |-> read.index] : read \in reads[s]}, asked>>,
-                MajorityGuard("ConfirmersOf", s, ConfirmersOf(s, asked)),
-                <<"MayAnswer", MayAnswer(s, asked), e.index, lastApplied[s]>> >>
+                  {[round |-> read.round, index |-> read.index] : read \in reads[s]}, readOfEvent>>,
+                MajorityGuard("ConfirmersOf", s, ConfirmersOf(s, readOfEvent)),
+                <<"MayAnswer", MayAnswer(s, readOfEvent), e.index, lastApplied[s]>> >>
     [] e.action = "ChangeConfiguration" ->
          LET now  == ConfigurationOf(s)
              next == e.configuration[1]

@@ -1,11 +1,13 @@
 /** What `lockstep prove` prints. */
 
+import type { BreakingStep } from "../prove/prover/breaking-step.ts";
 import { claimOf } from "../prove/prover/kinds.ts";
 import type { Source } from "../prove/prover/modules.ts";
-import type { ProofResult } from "../prove/prover/prove.ts";
+import type { FoundHint, ProofResult } from "../prove/prover/prove.ts";
 import type { Quotation, Statement } from "../prove/prover/statement.ts";
 import { keepWhole } from "../support/keep-whole.ts";
 import type { Unchecked } from "../tla/edits/unchecked.ts";
+import { describeBreakingStep } from "./breaking-step-text.ts";
 import type { CommandIo } from "./command.ts";
 import { mark, styled } from "./io.ts";
 import { counted, duration, markedTable, withCommas } from "./progress.ts";
@@ -14,6 +16,8 @@ import { quoted } from "./quoted.ts";
 export interface NamedProof extends ProofResult {
   readonly name: string;
   readonly statement: Statement;
+  /** For the first obligation that is not proved. */
+  readonly breakingStep?: BreakingStep | null;
   /** The axioms that are not ours, and that cvc5 has not proved in this run. */
   readonly uncheckedAxioms: readonly string[];
   /** The edits of the spec that the proof ignores. */
@@ -41,7 +45,8 @@ export function proofReport(
     proofs.map((proof) => rowOf(proof, flags, io)),
     [2],
   );
-  const head = [table, "", ...proofs.flatMap((proof) => sourceLines(proof, flags))];
+  const hints = describeHints(proofs.flatMap(({ foundHints }) => foundHints));
+  const head = [table, ...hints, "", ...proofs.flatMap((proof) => sourceLines(proof, flags))];
   const failures = proofs.flatMap((proof) => failuresOf(proof, flags, io));
   if (failures.length > 0) {
     const advice = proofs.some(({ notProved }) => notProved.length > 0)
@@ -65,6 +70,14 @@ export function proofReport(
   }
   const statements = proofs.flatMap((proof) => statementLines(proof, flags));
   return [...head, ...statements, ...verdictLines(proofs, io), ""].join("\n");
+}
+
+/** A line for each lemma for which the prover has found hints. */
+export function describeHints(found: readonly FoundHint[]): string[] {
+  return found.map(
+    ({ lemma, hints, actions }) =>
+      `Found a hint for ${lemma} (${actions.join(", ")}). To save that search, add ${hints.join(", ")} to ${lemma}By.`,
+  );
 }
 
 /** The verdict is green only if it has no reservation. */
@@ -123,7 +136,8 @@ function rowOf(proof: NamedProof, flags: Flags, io: CommandIo): string[] {
   ];
 }
 
-function failuresOf({ name, notProved, recheck }: NamedProof, flags: Flags, io: CommandIo) {
+function failuresOf(proof: NamedProof, flags: Flags, io: CommandIo) {
+  const { name, notProved, recheck, breakingStep } = proof;
   const repeated = REPEATED_FLAGS.map((flag) =>
     flags[flag] === undefined ? "" : ` --${flag} ${quoted(flags[flag])}`,
   ).join("");
@@ -131,6 +145,9 @@ function failuresOf({ name, notProved, recheck }: NamedProof, flags: Flags, io: 
   const lines = (verdict: string, more: string) => (outcome: Lost) => [
     `${styled(io, "red", verdict)}  ${claimOf(outcome)}`,
     ...(outcome.source === undefined ? [] : [`  ${outcome.source}`]),
+    ...(breakingStep && outcome === notProved[0]
+      ? describeBreakingStep(outcome.lemma, breakingStep)
+      : []),
     `  To repeat: ${keepWhole(`lockstep prove ${quoted(name)}${repeated}${more} --only ${quoted(`${outcome.lemma}:${outcome.action}`)}`)}`,
   ];
   return [

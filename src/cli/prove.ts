@@ -3,6 +3,7 @@
 import { appendFileSync, readdirSync, readFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
+import { findBreakingStep } from "../prove/prover/breaking-step.ts";
 import { describeProof } from "../prove/prover/describe-proof.ts";
 import { DEFAULT_ATTEMPTS, type ObligationOutcome } from "../prove/prover/discharge.ts";
 import { claimOf } from "../prove/prover/kinds.ts";
@@ -194,7 +195,10 @@ async function run(args: readonly string[], io: CommandIo): Promise<ExitCode> {
       .filter((axiom) => !axiom.isOurs && !result.recheck?.axioms.includes(axiom.name ?? ""))
       .map((axiom) => axiom.name ?? "");
     const unchecked = findUnchecked(describeProof(tree.rootModule, tree.modules));
-    proofs.push({ name, ...result, statement, uncheckedAxioms, unchecked, seconds });
+    // A forgotten rule has its counterexample in a model.
+    const [lost] = flags.forget === undefined ? result.notProved : [];
+    const breakingStep = lost === undefined ? null : await findBreakingStep(tree, lost, options.z3);
+    proofs.push({ name, ...result, breakingStep, statement, uncheckedAxioms, unchecked, seconds });
     // One failed proof is enough to show that the forgotten rule is needed.
     if (flags.forget !== undefined && result.notProved.length > 0) break;
   }

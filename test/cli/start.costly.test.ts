@@ -85,7 +85,7 @@ test.each([
     steps: 1,
   }));
   const counts = { obligations: 9, provedByZ3: 1, cached: 0, steps: 1, seconds: 1 };
-  const prover = async () => ({ ...counts, theorems: [], axioms: [], notProved });
+  const prover = async () => ({ ...counts, theorems: [], axioms: [], foundHints: [], notProved });
   const sizes = [3, 5];
   const quiet = { modelEngine: null, checkers: [], onStage: () => {} };
   const result = await runLoop({ ...quiet, runs: 20, seed: 1, sizes, prover });

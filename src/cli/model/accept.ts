@@ -4,12 +4,9 @@
  */
 
 import { existsSync, realpathSync } from "node:fs";
-import { availableParallelism } from "node:os";
 import { join } from "node:path";
-import { describeProof } from "../../prove/prover/describe-proof.ts";
+import { findBreakingStep } from "../../prove/prover/breaking-step.ts";
 import { claimOf } from "../../prove/prover/kinds.ts";
-import { readProof } from "../../prove/prover/modules.ts";
-import { prove } from "../../prove/prover/prove.ts";
 import { packageFolder } from "../../support/environment.ts";
 import { keepWhole } from "../../support/keep-whole.ts";
 import { ParseError } from "../../tla/compiler/sany.ts";
@@ -17,22 +14,19 @@ import { ACCEPTED_FILE, acceptEdits, findHome, locateTable } from "../../tla/edi
 import { CERTIFYING_FILE } from "../../tla/edits/checker-parts.ts";
 import { findUneditedCopies } from "../../tla/edits/find-edits.ts";
 import type { Unit } from "../../tla/edits/outline.ts";
-import { listEvaluated } from "../../tla/edits/unchecked.ts";
 import { RefusedError } from "../../tla/engine/errors.ts";
-import { locateModelChecker } from "../../tla/model-check/check-model.ts";
 import { readModules } from "../../tla/setup/read-modules.ts";
 import { specFolders } from "../../tla/setup/spec-folders.ts";
+import { describeBreakingStep } from "../breaking-step-text.ts";
 import { badInput, type CommandIo, EXIT, type ExitCode } from "../command.ts";
 import { NEXT } from "../next-command.ts";
 import { writeOut } from "../out-folder.ts";
+import { describeHints } from "../prove-report.ts";
 import { quoted } from "../quoted.ts";
 import { renewSpec } from "../renew-spec.ts";
-import { chooseZ3 } from "../z3.ts";
 import { recountModels } from "./recount.ts";
 import { type Review, reviewEdits } from "./review-edits.ts";
-
-/** The quickest comes first. */
-const SAFETY_PROOFS = ["RaftProof", "RaftCompleteProof", "SafeRaftProof"];
+import { chooseProofs, nameUnit, runProof } from "./safety-proofs.ts";
 
 interface AcceptOptions {
   /** Whether the checker may certify with edits that no proof covers. */
@@ -75,8 +69,7 @@ async function proveAndAccept(
 
   const { proofs, read } = chooseProofs(home, edits);
   for (const proof of new Set([...proofs, ...(certifies ? review.proofs : [])])) {
-    io.stderr(`${proof}: proving\n`);
-    if (!(await runProof(join(home, "proofs", `${proof}.tla`), io))) return EXIT.violated;
+    if (!(await holds(home, proof, io))) return EXIT.violated;
   }
 
   // This compares with accepted.json, so it comes before that is written.
@@ -104,25 +97,6 @@ async function proveAndAccept(
   return EXIT.holds;
 }
 
-function nameUnit({ name, module }: Pick<Unit, "name" | "module">): string {
-  return `${name} of ${module}.tla`;
-}
-
-/** The proofs that read an edit or have lost a part, and the edits that they read. */
-function chooseProofs(home: string, { edited, removed }: ReturnType<typeof acceptEdits>) {
-  const names = edited.map(nameUnit);
-  const proofs: string[] = [];
-  const read = new Set<string>();
-  for (const proof of SAFETY_PROOFS) {
-    const modules = readModules(proof, specFolders(home));
-    const evaluated = listEvaluated(describeProof(proof, modules)).map(nameUnit);
-    const ofProof = names.filter((name) => evaluated.includes(name));
-    if (ofProof.length > 0 || removed.some(({ module }) => modules.has(module))) proofs.push(proof);
-    for (const name of ofProof) read.add(name);
-  }
-  return { proofs, read };
-}
-
 function describeUncovered({ uncovered, advice }: Review): string {
   return [
     "NOT ACCEPTED  No proof covers these edits, and each certificate would rest on them.\n",
@@ -141,19 +115,16 @@ export function describeUneditedCopies(home: string, edited: readonly Unit[]): s
 }
 
 /** @returns whether the proof holds. If not, it prints the first obligation that fails. */
-async function runProof(file: string, io: CommandIo): Promise<boolean> {
-  const tree = await readProof(file, await locateModelChecker(io.env));
-  const z3 = await chooseZ3(io.env, (line) => io.stderr(`${line}\n`));
-  const { notProved } = await prove(tree, {
-    z3,
-    workers: availableParallelism(),
-    stopsEarly: true,
-  });
-  const [first] = notProved;
+async function holds(home: string, proof: string, io: CommandIo): Promise<boolean> {
+  const { file, tree, z3, result } = await runProof(home, proof, io);
+  for (const line of describeHints(result.foundHints)) io.stdout(`${line}\n`);
+  const [first] = result.notProved;
   if (first === undefined) return true;
+  const step = await findBreakingStep(tree, first, z3);
   io.stdout(
     `NOT PROVED  ${claimOf(first)}\n` +
       (first.source === undefined ? "" : `  ${first.source}\n`) +
+      (step === null ? "" : `${describeBreakingStep(first.lemma, step).join("\n")}\n`) +
       "  Nothing is accepted. The edit is unsafe, or the proof needs a new lemma (docs/change-the-spec.md).\n" +
       `  To repeat: ${keepWhole(`lockstep prove ${quoted(file)} --only ${first.lemma}:${first.action}`)}\n`,
   );

@@ -12,6 +12,7 @@ import { type Model, readManifest, SIZES } from "../../tla/model-check/manifest.
 import { badInput } from "../command.ts";
 import { parseWords } from "../option-table.ts";
 import { ENGINES, given, integerOption, oneOf, requireNonEmpty } from "../options.ts";
+import { isAboutProof } from "./first/acceptance.ts";
 
 /** The parsed options of `lockstep model`. */
 export type ModelArguments = Readonly<ReturnType<typeof parseModelArguments>>;
@@ -43,7 +44,8 @@ export const COMMON_OPTIONS = {
   "only-harm": `check only the safety properties of the paper's Figure 3. Leave out stricter
     ones, such as MatchIndexIsTrue, which a safe design may break`,
   "allow NAME...": `leave out just this stricter property, or accept this doubt about a pass of
-    TLC. The report prints the ones to name`,
+    TLC. For First, Unproved leaves out the proofs, and Edited:NAME accepts an edit of what they
+    claim. The report prints the ones to name`,
   "random-steps N": `for First and its companions: the steps of the random behaviors that look for
     harm beyond the budgets; 0 takes none (200000)`,
   "size smoke|full|deep": "the models of this size: seconds, minutes, hours (smoke)",
@@ -64,7 +66,7 @@ export const COMMON_OPTIONS = {
   list: "list the models, and run none",
   json: `one JSON document: models[] of name, expected, result, violated, distinctStates,
     generatedStates, depth, seconds, ok; of the compiled engine also leftOut[] of name, why;
-    of First also answer, broken[], unchecked[] and random`,
+    of First also answer, broken[], unchecked[], random and proof`,
 };
 
 export const MODEL_OPTIONS = { ...CUSTOM_MODEL_OPTIONS, ...COMMON_OPTIONS };
@@ -100,6 +102,9 @@ export function parseModelArguments(args: readonly string[]) {
   }
   if (positionals.length !== 1 || !/^First\w*$/.test(positionals[0] ?? ""))
     requireNone(["random-steps"], "needs the model First, or one of its companions");
+  const gap = values.allow?.find(isAboutProof);
+  if (gap !== undefined && positionals.join() !== "First")
+    throw badInput(`--allow ${gap} needs the model First: no other model runs the proofs.`);
   if (values["random-steps"] !== undefined)
     requireNone([...LONG_RUN_OPTIONS, "list"], "does not go with --random-steps");
   if (values.format !== undefined) oneOf("--format", values.format, ["itf"]);
@@ -144,7 +149,9 @@ export function parseModelArguments(args: readonly string[]) {
     engine,
     looksOnlyForHarm: values["only-harm"] === true,
     /** The stricter properties that are not checked. */
-    allowed: (values.allow ?? []).filter((name) => !isDoubtName(name)),
+    allowed: (values.allow ?? []).filter((name) => !isDoubtName(name) && !isAboutProof(name)),
+    /** What `model First` accepts without a proof. */
+    acceptedGaps: (values.allow ?? []).filter(isAboutProof),
     /** The doubts that leave a pass of TLC green. */
     acceptedDoubts: (values.allow ?? []).filter(isDoubtName),
     /** The bound of the random behaviors of a model for edits. */

@@ -8,8 +8,11 @@ import {
   listNeedlessSigns,
   reconfigure,
 } from "../../tla/model-check/first/properties.ts";
+import { listNewActions } from "../../tla/model-check/first/random/new-actions.ts";
+import { readSpecEdits } from "../../tla/model-check/first/spec-edits.ts";
 import type { Model } from "../../tla/model-check/manifest.ts";
 import { type ModelVerdict, readConfiguration } from "../../tla/model-check/verdict.ts";
+import { specFolders } from "../../tla/setup/spec-folders.ts";
 import { badInput } from "../command.ts";
 import type { ModelArguments } from "./arguments.ts";
 
@@ -72,6 +75,14 @@ function checksFigure3(checked: readonly string[]): boolean {
   return FIGURE_3.some((name) => checked.includes(name));
 }
 
+function adviseOnStall(model: string): string {
+  const edits = readSpecEdits(specFolders());
+  const added = listNewActions(edits, model !== "MCFirst").filter(({ isHandler }) => !isHandler);
+  return added.length === 0
+    ? `  Read the guards of the step that should come next, in the spec and in ${model}.tla.`
+    : `  If it waits for ${added.map(({ name }) => name).join(" or ")}, put that into Reaction in ${model}.tla.`;
+}
+
 /**
  * What to do about an unexpected violation that is no harm yet.
  *
@@ -86,14 +97,14 @@ export function adviseOnViolation(
     const lack =
       violated === "IdealRunElects" ? "elects no leader" : "does not commit and apply its command";
     return [
-      `  A run without faults ${lack}, so a pass would say nothing. It is stuck after these steps.`,
-      "  If it waits for an action that you have added, put that into Reaction in MCFirst.tla.",
+      `  The model's run without faults ${lack}, so a pass would say nothing. It is stuck after these steps.`,
+      adviseOnStall("MCFirst"),
     ];
   }
   if (violated === "OpeningSucceeds") {
     return [
-      "  A run without faults does not elect, commit, read and restart, so a pass would say nothing. It is stuck after these steps.",
-      "  If it waits for an action that you have added, put that into Reaction in MCFirstComplete.tla.",
+      "  The model's run without faults does not elect, commit, read and restart, so a pass would say nothing. It is stuck after these steps.",
+      adviseOnStall("MCFirstComplete"),
     ];
   }
   if (violated === "IdealRunIsOfNext" || violated === "EachStepIsOfNext") {

@@ -50,7 +50,7 @@ const HELP: Help = {
 bounds. It compares the result, the violated property and the number of states with
 spec/models/manifest.json. A model also fails if one of its actions never happened, or if it
 would ignore an edit of the spec. To test an edit, run First. It chooses its models by what you have
-edited, and their numbers of states may change.`,
+edited, and their numbers of states may change. Then it proves the edited spec.`,
   ],
   usages: [
     "lockstep model [NAME...] [OPTIONS]",

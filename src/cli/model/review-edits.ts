@@ -1,6 +1,7 @@
 /** Decides which edits of the checker a proof can cover. Any other edit needs `--trust`. */
 import { describeTraceSpecs } from "../../tla/compiler/describe-trace-specs.ts";
 import { type Accepted, locateTable, readDigests } from "../../tla/edits/accepted.ts";
+import { differsByNewVariables } from "../../tla/edits/additions.ts";
 import {
   CERTIFYING_FILE,
   compareParts,
@@ -42,6 +43,8 @@ export interface Review {
   readonly uncovered: readonly string[];
   /** The units among those edits. */
   readonly uncoveredUnits: readonly Unit[];
+  /** The modules of the proofs whose theorems or axioms have changed. */
+  readonly restated: readonly string[];
   /** How to make such an edit so that it needs no trust. */
   readonly advice: readonly string[];
 }
@@ -58,7 +61,8 @@ export function reviewEdits(home: string): Review {
   const ofChecker = listCheckerParts(home);
   const files = new Set(ofChecker.map(({ file }) => file));
   const proofs = CERTIFYING_PROOFS.map((name) => splitProof(name, folders, files));
-  const parts = [...ofChecker, ...proofs.map(({ statement }) => statement)];
+  const statements = [digestAxioms(folders), ...proofs.map(({ statement }) => statement)];
+  const parts = [...ofChecker, ...statements];
   const { changed, removed } = compareParts(home, parts);
 
   const stated = new Set(proofs.flatMap((each) => each.stated).map(keyOf));
@@ -82,7 +86,10 @@ export function reviewEdits(home: string): Review {
     if (unit !== undefined && !bounding.has(key) && narrowing.demandsReceipt(unit)) return null;
     return "The proof covers this action only with the arguments that the next-state relation gives it. A trace may give others, so its guards must reject those.";
   };
-  const uncovered = changed.filter((part) => findGap(part) !== null);
+  const uncovered = changed
+    // A variable does nothing by itself. Each definition that gives it a value is an edit too.
+    .filter(({ unit }) => unit === undefined || !narrowing.namesVariables(unit))
+    .filter((part) => findGap(part) !== null);
   // A new item in the list of such an action passes `findGap`.
   const mayNarrow = (key: string) => proved.has(key) && run.has(key) && !stated.has(key);
   const advice = uncovered.flatMap(({ unit }) => {
@@ -103,8 +110,17 @@ export function reviewEdits(home: string): Review {
     proofs: [...CERTIFYING_PROOFS, REPLACEMENTS_PROOF].filter(isTouched),
     uncovered: uncovered.map((part) => `${showPart(part)}. ${findGap(part)}`),
     uncoveredUnits: uncovered.flatMap(({ unit }) => unit ?? []),
+    restated: statements.filter((part) => changed.includes(part)).map(({ root }) => root),
     advice,
   };
+}
+
+/** z3 takes the axioms for granted, so a false one proves every claim. */
+function digestAxioms(folders: readonly string[]) {
+  const root = "Counting";
+  const { units } = new Uses(readModules(root, folders));
+  const digest = digestWords(units.map((unit) => unit.wholeDigest));
+  return { file: STATEMENTS, name: `the axioms of ${root}`, digest, root };
 }
 
 /** Compares the edited definitions of the checker with certifying.json. */
@@ -117,6 +133,16 @@ class Narrowing {
     this.#modules = readCheckerModules(specFolders(home));
     this.#uses = new Uses(this.#modules);
     this.#before = readDigests(locateTable(home, CERTIFYING_FILE));
+  }
+
+  /** Whether it is a new variable, or has only gained new variables in its tuples. */
+  namesVariables(unit: Unit): boolean {
+    const accepted = Object.fromEntries(
+      Object.entries(this.#before).map(([file, row]) => [file.replace(/\.tla$/, ""), row]),
+    );
+    const spec = { modules: this.#modules, uses: this.#uses, accepted };
+    const isOfRaft = unit.module.startsWith("Raft");
+    return isOfRaft && (unit.kind === "variable" || differsByNewVariables(unit, spec));
   }
 
   addsTypes(unit: Unit): boolean {
@@ -174,7 +200,11 @@ function listRun(folders: readonly string[]): Unit[] {
 }
 
 /** Separates the steps that a proof is about from what it states of them. Lemmas are in neither. */
-function splitProof(root: string, folders: readonly string[], ofChecker: ReadonlySet<string>) {
+export function splitProof(
+  root: string,
+  folders: readonly string[],
+  ofChecker: ReadonlySet<string>,
+) {
   const uses = new Uses(readModules(root, folders));
   const next = uses.find(root, ["ProofNext"]);
   const relations = next.flatMap(({ module, words }) => uses.find(module, words));
@@ -193,7 +223,7 @@ function splitProof(root: string, folders: readonly string[], ofChecker: Readonl
     steps,
     bounding: bounds.flatMap(({ bounding = [] }) => bounding),
     receiving: bounds.flatMap(({ receiving = [] }) => receiving),
-    statement: { file: STATEMENTS, name: `what ${root} states`, digest },
+    statement: { file: STATEMENTS, name: `what ${root} states`, digest, root },
   };
 }
 

@@ -27,7 +27,7 @@ export async function proveFacts(
 ) {
   const syntax = new Syntax(tree);
   const outline = outlineOf(syntax);
-  // These are the lists as they are without their replacements.
+  // These are the lists of RaftCompleteProof.tla.
   const old = ["Lemmas", "Consequences", "Steps"]
     .flatMap((name) => syntax.byName.get(name) ?? [])
     .flatMap((list) => syntax.flattened("$Tuple", bodyOf(list)))
@@ -42,6 +42,7 @@ export async function proveFacts(
   ];
   const whole = digest(all.map(({ given, goals }) => digest(scriptOf(given, goals))).join());
   const isCached = cache?.has(whole) === true;
+  // No hints are searched, because that digest would not cover them.
   const outcomes = isCached ? [] : await discharge(all.values(), { z3, workers, seed });
   const place = "CodeLemmas.tla";
   const lost = outcomes.flatMap((outcome, index): Obligation[] => {

@@ -2,6 +2,8 @@
 import type { Check } from "../../tla/edits/unchecked.ts";
 import type { Modules } from "../../tla/edits/uses.ts";
 
+const LISTS = ["Lemmas", "Consequences", "Steps"];
+
 /** A proof evaluates its theorems, and the lists that outline.ts reads. */
 export function describeProof(root: string, modules: Modules): Check {
   return {
@@ -9,7 +11,7 @@ export function describeProof(root: string, modules: Modules): Check {
     root,
     modules,
     behavior: ["ProofInit", "ProofNext"],
-    claims: ["Shapes", "Types", "Lemmas", "Consequences", "Steps", "Kept", "Stages"],
+    claims: ["Shapes", "Types", "Kept", "Stages", ...LISTS, ...LISTS.map((name) => `More${name}`)],
     evaluates: ({ kind }) => kind === "theorem",
   };
 }

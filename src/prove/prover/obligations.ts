@@ -2,8 +2,9 @@
 import { type Branch, branchesOf } from "./branches.ts";
 import { FIELDS_CLAIM, haveFields, listNewFields } from "./declared.ts";
 import { type LocatedNeed, locateNeeds, withNeeds } from "./definedness.ts";
+import type { Usable } from "./find-hints.ts";
 import { DEFINED, FOLLOWS } from "./kinds.ts";
-import { INDUCTION, type Outline, WITNESSES } from "./outline.ts";
+import { INDUCTION, type Outline, usedAxioms, WITNESSES } from "./outline.ts";
 import { progressClaims } from "./progress.ts";
 import type { State } from "./states.ts";
 import { bodyOf, invalid } from "./syntax.ts";
@@ -35,6 +36,10 @@ export interface Obligation {
   readonly goals: readonly Term[];
   /** If it claims that the expressions of an action have values: that claim, line by line. */
   readonly listNeeds?: () => LocatedNeed[];
+  /** The claims that it may use as hints. */
+  readonly usable?: Usable;
+  /** If it is about a step: the ways through the action. */
+  readonly branches?: readonly Branch[];
 }
 
 /** Makes the obligations one by one. `only` selects them by "LEMMA:ACTION". */
@@ -64,15 +69,23 @@ export function* obligationsOf(
     ...assumed,
     ...[...new Set([...types, ...names])].flatMap((name) => known.get(name) ?? []),
   ];
+  // What a written hint could name at this point. It is a copy, because `known` grows, and a later
+  // consequence would close a circle. A report names only the axioms of written hints.
+  const unreported = axioms.filter((name) => !usedAxioms(outline).includes(name));
+  const listUsable = (): Usable => ({
+    claims: new Map([...known].filter(([name]) => !unreported.includes(name))),
+    hints,
+    groups: outline.groups,
+  });
   function* oblige(
     lemma: string,
     action: string,
     given: readonly Term[],
     goal: Term,
-    arms: readonly string[] = [],
-  ) {
+    more: Partial<Pick<Obligation, "arms" | "usable" | "branches" | "listNeeds">> = {},
+  ): Generator<Obligation> {
     if (only.test(`${lemma}:${action}`))
-      yield { lemma, action, arms, given, goals: remainingGoals(given, goal) };
+      yield { lemma, action, arms: [], given, goals: remainingGoals(given, goal), ...more };
   }
 
   // Each ASSUME has a value, given those before it.
@@ -90,8 +103,9 @@ export function* obligationsOf(
     const given = using(hints.get(name));
     if (hints.get(name)?.includes(INDUCTION)) {
       const { smaller, claim } = induction(translator, name);
-      yield* oblige(name, FOLLOWS, [...given, ...smaller], claim);
-    } else if (consequences.includes(name)) yield* oblige(name, FOLLOWS, given, formula);
+      yield* oblige(name, FOLLOWS, [...given, ...smaller], claim, { usable: listUsable() });
+    } else if (consequences.includes(name))
+      yield* oblige(name, FOLLOWS, given, formula, { usable: listUsable() });
     known.set(name, clauses(formula));
   }
   // The base of the induction: each initial state has the invariant. It must not use `using`, whose
@@ -103,13 +117,15 @@ export function* obligationsOf(
     }
   }
   // The step of the induction: each action keeps the invariant, and meets the claims about steps.
+  // The state before the step has the whole invariant, and so each consequence.
+  const usable = listUsable();
   for (const [action, branches] of grouped(
     branchesOf(translator, "ProofNext"),
     (each) => each.action,
   )) {
     const needs = branches.flatMap((branch) => branch.needs);
-    for (const each of oblige(DEFINED, action, using(), and(...needs)))
-      yield { ...each, listNeeds: () => locateNeeds(needs) };
+    const listNeeds = () => locateNeeds(needs);
+    yield* oblige(DEFINED, action, using(), and(...needs), { usable, listNeeds });
     for (const name of [...invariant, ...steps]) {
       if (!only.test(`${name}:${action}`)) continue;
       // A claim of the invariant has a value in each state that has the types, so also in the next
@@ -130,12 +146,16 @@ export function* obligationsOf(
       const given = using([name, ...(hints.get(name) ?? [])]);
       // Branches that differ only in what the lemma does not read share an obligation.
       for (const alike of grouped(cases, ({ goal }) => keyOf(goal)).values()) {
-        yield* oblige(name, action, [...given, anyGuard(alike)], alike[0].goal, commonArms(alike));
+        yield* oblige(name, action, [...given, anyGuard(alike)], alike[0].goal, {
+          arms: commonArms(alike),
+          usable,
+          branches: alike,
+        });
       }
     }
   }
   for (const claim of progressClaims(translator, outline, using, only)) {
-    yield* oblige(claim.lemma, claim.action, claim.given, claim.goal, claim.arms);
+    yield* oblige(claim.lemma, claim.action, claim.given, claim.goal, { arms: claim.arms ?? [] });
   }
 }
 

@@ -200,6 +200,7 @@ export const STRICT: Readonly<Record<string, Strict>> = {
     a.isServers ? V.serversWithout(a, b) : V.filter(a, (element) => not(b.has(element))),
   ),
   SUBSET: (operand) => subsetsOf(as("set", operand)),
+  UNION: (operand) => V.unionOfAll(as("set", operand)),
   Cardinality: (operand) => V.cardinality(as("set", operand)),
 
   $FcnApply: valueAt,

@@ -27,6 +27,8 @@ export interface Outline {
   readonly premise: Premise | undefined;
   /** For each claim X, the names in XBy and XAlsoBy. */
   readonly hints: ReadonlyMap<string, readonly string[]>;
+  /** The named lists that stand among those hints, such as `Leaders`. */
+  readonly groups: readonly (readonly string[])[];
 }
 
 /** Reads the lists of a proof module. @throws RefusedError for a hint that cannot be used */
@@ -34,8 +36,10 @@ export function outlineOf(syntax: Syntax): Outline {
   const list = (name: string) =>
     syntax.flattened("$Tuple", bodyOf(syntax.definition(name))).map((each) => nameOf(syntax, each));
   const optional = (name: string) => (syntax.byName.has(name) ? list(name) : []);
-  const [axioms, types, lemmas] = [optional("Axioms"), list("Types"), list("Lemmas")];
-  const [consequences, steps] = [list("Consequences"), list("Steps")];
+  // A module that extends a proof adds its own claims in MoreLemmas, and so on.
+  const extended = (name: string) => [...list(name), ...optional(`More${name}`)];
+  const [axioms, types, lemmas] = [optional("Axioms"), list("Types"), extended("Lemmas")];
+  const [consequences, steps] = [extended("Consequences"), extended("Steps")];
   for (const name of axioms) {
     // z3 takes an axiom for granted. So the text behind its name must be ours, also after any
     // replacement.
@@ -83,7 +87,27 @@ export function outlineOf(syntax: Syntax): Outline {
     finallyEveryStep: stages.filter((name) => isAboutStep(syntax, name)),
   };
   for (const theorem of theorems) requireProved(syntax, theorem, proved);
-  return { axioms, types, lemmas, consequences, steps, kept, stages, premise, hints };
+  const groups = listGroups(syntax, facts).map(list);
+  return { axioms, types, lemmas, consequences, steps, kept, stages, premise, hints, groups };
+}
+
+/** The names of the lists inside the hints of these claims. The most used one comes first. */
+function listGroups(syntax: Syntax, claims: readonly string[]): string[] {
+  const names = claims
+    .flatMap((name) => [`${name}By`, `${name}AlsoBy`])
+    .filter((name) => syntax.byName.has(name))
+    .flatMap((name) => syntax.match("$Tuple", bodyOf(syntax.definition(name))))
+    .filter((item) => syntax.match("$Tuple", item).length > 0)
+    .flatMap((item) => syntax.named(item)?.name ?? []);
+  return [...Map.groupBy(names, (name) => name)]
+    .sort(([, a], [, b]) => b.length - a.length)
+    .map(([name]) => name);
+}
+
+/** The outline without these consequences and claims about steps. A hint that names one gives nothing. */
+export function omitClaims(outline: Outline, names: readonly string[]): Outline {
+  const keep = (claims: readonly string[]) => claims.filter((name) => !names.includes(name));
+  return { ...outline, consequences: keep(outline.consequences), steps: keep(outline.steps) };
 }
 
 /** The axioms that a hint names. No obligation has the others. */

@@ -12,7 +12,7 @@ import { type DischargeOptions, discharge, type ObligationOutcome } from "./disc
 import { scriptOfAxiom } from "./finite-sets.ts";
 import { AXIOM } from "./kinds.ts";
 import { type Obligation, obligationsOf, vacuityOf } from "./obligations.ts";
-import { type Outline, outlineOf, usedAxioms } from "./outline.ts";
+import { type Outline, omitClaims, outlineOf, usedAxioms } from "./outline.ts";
 import { scriptOf } from "./script.ts";
 import { confirmsAxiom } from "./second-solver.ts";
 import { invalid, isInProof, type ProofTree, Syntax } from "./syntax.ts";
@@ -43,6 +43,16 @@ export interface ProveOptions extends DischargeOptions {
   readonly forgotten?: string | undefined;
   /** Selects obligations by "LEMMA:ACTION". */
   readonly only?: RegExp | undefined;
+  /** Consequences and claims about steps that are neither proved nor used. */
+  readonly without?: readonly string[];
+}
+
+/** The claims that the proof of one lemma needs besides its written hints. */
+export interface FoundHint {
+  readonly lemma: string;
+  readonly hints: readonly string[];
+  /** Those of the obligations that need them. */
+  readonly actions: readonly string[];
 }
 
 export interface ProofResult {
@@ -54,6 +64,7 @@ export interface ProofResult {
   readonly provedByZ3: number;
   readonly cached: number;
   readonly notProved: readonly ObligationOutcome[];
+  readonly foundHints: readonly FoundHint[];
   readonly steps: number;
   /** With `cvc5`: how many obligations and axioms it has proved too, and which it has not. */
   readonly recheck?: {
@@ -64,17 +75,20 @@ export interface ProofResult {
 }
 
 /** Proves a proof module. @throws RefusedError for what cannot be translated, or has no behavior */
-export async function prove(tree: ProofTree, options: ProveOptions): Promise<ProofResult> {
-  const { forgotten, only, cvc5 } = options;
+export async function prove(tree: ProofTree, given: ProveOptions): Promise<ProofResult> {
+  const options = { findsHints: true, ...given };
+  const { forgotten, only, cvc5, without = [] } = options;
   const syntax = new Syntax(tree, forgotten);
-  const outline = outlineOf(syntax);
+  const outline = omitClaims(outlineOf(syntax), without);
   const obligationsFor = (each: Syntax) => obligationsOf(new Translator(each), outline, only);
-  const outcomes = await (forgotten === undefined
+  const attempted = await (forgotten === undefined
     ? discharge(obligationsFor(syntax), options)
     : discharge(changedFirst(obligationsFor(syntax), obligationsFor(new Syntax(tree))), {
         ...options,
         stopsEarly: true,
       }));
+  const stopsEarly = forgotten !== undefined || options.stopsEarly === true;
+  const outcomes = withdrawDoubtful(attempted, outline, stopsEarly);
   const { types, lemmas, consequences, steps } = outline;
   const claims = [...types, ...lemmas, ...consequences, ...steps];
   const axioms = usedAxioms(outline);
@@ -91,9 +105,42 @@ export async function prove(tree: ProofTree, options: ProveOptions): Promise<Pro
     provedByZ3: provedBy("z3").length,
     cached: provedBy("cache").length,
     notProved: provedBy(null).map((each) => ({ ...locateLemma(syntax, each.lemma), ...each })),
+    foundHints: listFoundHints(outcomes),
     steps: outcomes.reduce((sum, each) => sum + each.steps, 0),
     ...(cvc5 !== undefined && { recheck: await recheck(syntax, selected, outcomes, cvc5) }),
   };
+}
+
+/**
+ * A hint that was found counts only if it is proved itself. Otherwise its obligation is lost again.
+ * A proof that stops early names just one lost obligation, so it leaves that obligation out.
+ */
+function withdrawDoubtful(
+  outcomes: readonly ObligationOutcome[],
+  { types, hints }: Outline,
+  stopsEarly: boolean,
+): ObligationOutcome[] {
+  const doubtful = new Set(outcomes.flatMap((each) => (each.provedBy === null ? each.lemma : [])));
+  const restsOn = [...hints].concat(outcomes.map((each) => [each.lemma, each.foundHints ?? []]));
+  // The loop also reaches the claims that it adds.
+  for (const claim of doubtful) {
+    for (const [name, used] of restsOn)
+      if (types.includes(claim) || used.includes(claim)) doubtful.add(name);
+  }
+  return outcomes.flatMap((outcome) => {
+    const { foundHints = [], ...rest } = outcome;
+    if (!foundHints.some((name) => doubtful.has(name))) return outcome;
+    return stopsEarly ? [] : { ...rest, provedBy: null };
+  });
+}
+
+function listFoundHints(outcomes: readonly ObligationOutcome[]): FoundHint[] {
+  const helped = outcomes.filter(({ foundHints }) => foundHints !== undefined);
+  return [...Map.groupBy(helped, ({ lemma }) => lemma)].map(([lemma, all]) => ({
+    lemma,
+    hints: [...new Set(all.flatMap(({ foundHints = [] }) => foundHints))],
+    actions: [...new Set(all.map(({ action }) => action))],
+  }));
 }
 
 /** Where a user reads a lemma, and gives it a new hint. */

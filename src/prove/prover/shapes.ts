@@ -5,6 +5,7 @@
 import { need, withoutNeeds } from "./definedness.ts";
 import {
   binders,
+  bodyOf,
   operand,
   operands,
   type ScopedExpr,
@@ -115,6 +116,35 @@ function shapeOfElement(syntax: Syntax, element: ScopedExpr): Shape {
   if (kind === "number") return { kind: "term", sort: "Int" };
   if (name === "Nil") return { kind: "term", sort: "Node" };
   return name === "NoOp" ? { kind: "term", sort: "Cmd" } : uncovered("this element in a shape");
+}
+
+/**
+ * Adds a shape for each variable that has none, if its first value suggests one. That is a guess,
+ * but each assignment is checked against it. `{}` is taken for a set of servers.
+ */
+export function addInitialShapes(syntax: Syntax, shapes: Map<string, Shape>): void {
+  const guess = (value: ScopedExpr): Shape | undefined => {
+    const top = syntax.resolved(value);
+    const name = nameOf(syntax, top);
+    if (name === "TRUE" || name === "FALSE") return { kind: "term", sort: "Bool" };
+    if (name === "$SetEnumerate" && operands(top).length === 0) return { kind: "servers" };
+    if (name === "Nil" || ["number", "string"].includes(top.node.kind))
+      return shapeOfElement(syntax, top);
+    if (name !== "$FcnConstructor") return undefined;
+    const isByServer =
+      binders(top)
+        .map(({ domain }) => nameOf(syntax, domain))
+        .join() === "Server";
+    const of = isByServer ? guess(operand(top, 0)) : undefined;
+    return of && { kind: "function", domain: "Server", of };
+  };
+  for (const conjunct of syntax.flattened("\\land", bodyOf(syntax.definition("ProofInit")))) {
+    const [left, right] = syntax.match("=", conjunct);
+    const name = left && syntax.declared(left)?.name;
+    if (name === undefined || right === undefined || shapes.has(name)) continue;
+    const shape = guess(right);
+    if (shape !== undefined) shapes.set(name, shape);
+  }
 }
 
 /** A shape for the values of both. A field that only one of them has is optional. */

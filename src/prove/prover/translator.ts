@@ -7,7 +7,7 @@ import { Constants } from "./constants.ts";
 import { addDeclaredShapes, widenMessageTypes } from "./declared.ts";
 import { need, under, withoutNeeds } from "./definedness.ts";
 import { atLeastZero, except, fieldName, STRICT, setOfRecords } from "./operators.ts";
-import { anyValue, type Shape, shapeOf } from "./shapes.ts";
+import { addInitialShapes, anyValue, type Shape, shapeOf } from "./shapes.ts";
 import type { Expressions, States } from "./states.ts";
 import {
   bind,
@@ -62,6 +62,7 @@ export class Translator implements Expressions {
       this.shapes.set(variable.name, shapeOf(syntax, operand(top, 1)));
     }
     addDeclaredShapes(syntax, this.shapes);
+    addInitialShapes(syntax, this.shapes);
     for (const id of syntax.tree.rootDeclarations) {
       const declared = syntax.tree.declarations.get(id);
       if (declared?.kind !== "variable") continue;

@@ -153,6 +153,23 @@ export function union(a: SetValue, b: SetValue): SetValue {
   return { ...both, isBounded: a.isBounded === true && b.isBounded === true };
 }
 
+/** `UNION sets`. */
+export function unionOfAll(sets: SetValue): SetValue {
+  return set(
+    (element) => some(sets, (each) => as("set", each).has(element)),
+    () =>
+      sets.parts().flatMap((outer) =>
+        as("set", outer.value)
+          .parts()
+          .map(({ vars, guard, value }) => ({
+            vars: [...outer.vars, ...vars],
+            guard: and(outer.guard, guard),
+            value,
+          })),
+      ),
+  );
+}
+
 /** `a \cap b`. */
 export function intersection(a: SetValue, b: SetValue): SetValue {
   return { ...filter(a, b.has), isBounded: a.isBounded === true || b.isBounded === true };

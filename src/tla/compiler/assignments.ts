@@ -15,7 +15,7 @@ import {
   usedIn,
 } from "./scope.ts";
 import { type Application, type Argument, applied, operandAt, unsupported } from "./tree.ts";
-import { fits, partOf, showType, type Type } from "./types.ts";
+import { fits, listOpenParts, partOf, showType, type Type } from "./types.ts";
 import type { ExpressionWriter } from "./writer.ts";
 
 /** UNCHANGED operand, as a formula. */
@@ -91,6 +91,16 @@ export class Assignments {
     return [output.fresh(`${variable}Before`), output.fresh(`${variable}After`)];
   }
 
+  /** A value may come from a variable without a type. Its type is then checked in each step. */
+  #checkedValue(variable: string, { js, type }: Pick<Code, "js" | "type">, at: Argument): string {
+    const { declared, analysis } = this.#writer;
+    const open = listOpenParts(type, declared.get(variable) ?? "unknown") ?? [];
+    if (open.length > 0 && analysis.variables.some((name) => !declared.has(name)))
+      return `R.typed(${js}, "${variable}", ${JSON.stringify(open)})`;
+    this.#checkType(variable, type, at);
+    return js;
+  }
+
   /** Throws for a value that may not be of the variable's declared type. */
   #checkType(variable: string, type: Type, { place }: Argument): void {
     const declared = this.#writer.declared.get(variable) ?? "unknown";
@@ -129,8 +139,7 @@ export class Assignments {
           variable;
       return this.#cached.equation(variable, value, isOwn, then);
     }
-    const { js: value, type } = this.#rightSide(expression, context);
-    this.#checkType(variable, type, expression);
+    const value = this.#checkedValue(variable, this.#rightSide(expression, context), expression);
     const target = `${targetState(context)}.${variable}`;
     // An explanation finds the assignment in this list, by the name of its variable.
     this.#conjuncts.register(expression, variable, "variable");

@@ -96,3 +96,27 @@ function joinRecords(a: RecordType, b: RecordType): Type {
 export function fits(type: Type, declared: Type): boolean {
   return showType(join(type, declared)) === showType(declared);
 }
+
+/**
+ * The parts of `type` that are unknown where `declared` has a primitive, each with its path and that
+ * primitive. Null if `type` would not fit even with those.
+ */
+export function listOpenParts(type: Type, declared: Type): [path: string[], Type][] | null {
+  const open: [string[], Type][] = [];
+  const fill = (part: Type, wanted: Type, path: string[]): Type => {
+    if (part === "unknown" && primitiveOf(wanted) === wanted) {
+      open.push([path, wanted]);
+      return wanted;
+    }
+    if (typeof part === "string") return part;
+    if (part.kind !== "record") {
+      const step = part.kind === "set" ? "{}" : "*";
+      return { ...part, of: fill(part.of, partOf(part.kind, wanted), [...path, step]) };
+    }
+    const fields = part.fields.map(
+      ([name, each]) => [name, fill(each, fieldOf(wanted, name).type, [...path, name])] as const,
+    );
+    return { ...part, fields };
+  };
+  return fits(fill(type, declared, []), declared) ? open : null;
+}

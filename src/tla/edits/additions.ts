@@ -25,8 +25,15 @@ export function differsByNewActions(list: Unit, spec: EditedSpec): boolean {
 
 /** Whether a definition differs only by new variables in its tuples, such as a subscript. */
 export function differsByNewVariables(unit: Unit, spec: EditedSpec): boolean {
-  const gained = listNew(unit, spec).filter(({ kind }) => kind === "variable");
+  const gained = listNew(unit, spec).filter((each) => isNewState(each, spec));
   return isAcceptedWithout(gained, unit, spec, digestWithoutItems);
+}
+
+/** Whether something new is a variable, or a tuple of new variables. */
+function isNewState(unit: Unit, spec: EditedSpec): boolean {
+  if (unit.kind === "variable") return true;
+  const items = listNew(unit, spec).filter(({ kind }) => kind === "variable");
+  return unit.words.join("") === `<<${items.map(({ name }) => name)}>>`;
 }
 
 /** Whether the derived lines of a copy repeat the whole edit of its original. */

@@ -297,8 +297,10 @@ class Comparison {
   /** Undefined if the unit is not edited, or if the check takes it as it is written. */
   #describeEdit(unit: Unit): string | undefined {
     if (!this.#isEdited(unit)) return undefined;
-    // Next repeats the handlers of Receive, so only a new handler itself can be missing.
-    if (unit.name === "Receive" && this.#onlyGainsActions(unit)) return undefined;
+    // Next repeats the handlers of Receive, and CompleteNext the actions of a list such as ReadStep.
+    // So only a new action itself can be missing.
+    const isRepeated = unit.name === "Receive" || unit.name.endsWith("Step");
+    if (isRepeated && this.#onlyGainsActions(unit)) return undefined;
     const isNew = this.#files.accepted[unit.module]?.[unit.name] === undefined;
     const start = `${showUnit(unit)} ${isNew ? "is new" : "has changed"}, but ${this.#check.subject}`;
     const [replacement] = this.#replaced.get(unit) ?? [];

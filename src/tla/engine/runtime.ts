@@ -24,4 +24,5 @@ export { show } from "./show.ts";
 export { constant, foreign, isReplaced } from "./spec.ts";
 export { readLevel, TLCGet, TLCSet } from "./tlc-get.ts";
 export * from "./tlc-module.ts";
+export { typed } from "./typed.ts";
 export { type FunctionValue, forced as listed, UNASSIGNED, type Value } from "./values.ts";

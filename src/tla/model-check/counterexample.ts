@@ -178,7 +178,7 @@ function showChange(
 }
 
 /** Records without the arrows of TLA+: `[term |-> 1]` becomes `[term: 1]`. */
-function plain(value: string): string {
+export function plain(value: string): string {
   return value.replaceAll(" |-> ", ": ").replaceAll('"', "");
 }
 

@@ -87,9 +87,12 @@ test("proves true claims, and none that is false or has no value", async () => {
     "HasRoom <=> ENABLED Push",
     "\\A f \\in SUBSET (SUBSET Server) : {Nil} \\notin f /\\ \\A v \\in f : v \\in f /\\ f # {}",
     "~ENABLED (Push /\\ ~Grows)",
+    "UNION {1 .. n : n \\in {2, Limit}} = 1 .. Limit",
   ];
   const fails = [
     "Limit >= 4",
+    "0 \\in UNION {1 .. n : n \\in {2, Limit}}",
+    "\\A k \\in UNION {1 .. n : n \\in {2, Limit}} : k < Limit",
     "(CHOOSE n \\in 1 .. Limit : \\A k \\in 1 .. Limit : n <= k) = (CHOOSE n \\in 1 .. Limit : \\A k \\in 1 .. Limit : k <= n)",
     "(CHOOSE n \\in {1, 2} : \\A k \\in {1, 2} : n <= k) = 2",
     "(CASE Limit = 3 -> 1 [] OTHER -> 2) = 2",

@@ -6,6 +6,7 @@ import { ModelCompiler } from "../../../src/tla/model-check/compiled/spec-of-mod
 import { FAMILIES } from "../../../src/tla/model-check/first/plan.ts";
 import { reconfigure } from "../../../src/tla/model-check/first/properties.ts";
 import { RandomSearch } from "../../../src/tla/model-check/first/random/random-search.ts";
+import { readSpecEdits } from "../../../src/tla/model-check/first/spec-edits.ts";
 import { folderOf, readManifest } from "../../../src/tla/model-check/manifest.ts";
 import { specFolders } from "../../../src/tla/setup/spec-folders.ts";
 
@@ -40,7 +41,7 @@ test.each([...RUNS, ...REPEATED])("all hold in $model.name", LONG, async ({ mode
 test.each(PLANS)("all hold in the random behaviors of $head", LONG, async ({ runs }) => {
   await withScratchFolder("lockstep-test-", async (scratch) => {
     const random = new RandomSearch(runs, {
-      folders: specFolders(),
+      edits: readSpecEdits(specFolders()),
       scratch,
       randomSteps: 100_000,
       announce: () => {},

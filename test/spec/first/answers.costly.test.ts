@@ -2,7 +2,7 @@
 import { beforeEach, expect, test } from "vitest";
 import { RANDOM_STEPS } from "../../../src/tla/model-check/first/random/random-search.ts";
 import { sampled } from "../../sample.ts";
-import { COMPILED, useEditedClone } from "./edited-clone.ts";
+import { COMPILED, UNPROVED, useEditedClone } from "./edited-clone.ts";
 import { REMOVED_RULES } from "./removed-rules.ts";
 import { SAFE_VARIANTS } from "./safe-variants.ts";
 import { addVariable, before, define, extend, type SpecEdit, swap, within } from "./text-edits.ts";
@@ -10,7 +10,7 @@ import { addVariable, before, define, extend, type SpecEdit, swap, within } from
 const tla = String.raw;
 const { edit, editSpec, shrinkBudgets, lockstep } = useEditedClone();
 const runFirst = (options = "", randomSteps = 0) =>
-  lockstep(`model First ${COMPILED} --random-steps ${randomSteps}${options}`);
+  lockstep(`model First ${COMPILED} --random-steps ${randomSteps}${options} ${UNPROVED}`);
 const variant = (name: string) => SAFE_VARIANTS[name] as SpecEdit;
 
 beforeEach(shrinkBudgets);
@@ -23,7 +23,8 @@ test("a safe design that breaks an early sign passes by the printed option", asy
   expect(stdout).toContain("The steps that violate CommittedOnMajority in FirstFour:");
   expect(stdout).toMatch(/FirstFive: the other properties hold[\s\S]*^NO HARM FOUND/m);
   expect(exitCode).toBe(1);
-  const [, option] = /--engine compiled( --allow .*) --random-steps 0$/m.exec(stdout) ?? [];
+  const [, option] =
+    /--engine compiled --allow Unproved( --allow .*) --random-steps 0$/m.exec(stdout) ?? [];
   expect(option).toBe(" --allow CommittedOnMajority");
   expect(await runFirst(option)).toMatchObject({ exitCode: 0 });
 });
@@ -59,7 +60,7 @@ test("SnapshotGrows accuses no restart that keeps the commit index", async () =>
     ],
   });
 
-  expect((await runFirst()).stdout).toMatch(/^ALL HOLDS/m);
+  expect((await runFirst(" --allow Edited:ReturnsToSnapshot")).stdout).toMatch(/^ALL HOLDS/m);
 });
 
 test("a new variable is a part of each state, with each number of servers", async () => {

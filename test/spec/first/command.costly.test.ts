@@ -6,7 +6,9 @@ const CALM = " --random-steps 0";
 
 const { edit, lockstepAgain: lockstep } = useCopiedClone();
 const runModel = (name: string) =>
-  lockstep(`model ${name} --engine compiled --workers 1${name.startsWith("First") ? CALM : ""}`);
+  lockstep(
+    `model ${name} --engine compiled --workers 1${name.startsWith("First") ? CALM : ""}${name === "First" ? " --allow Unproved" : ""}`,
+  );
 
 beforeEach(() => {
   edit("spec/MCFirst.tla", /^Budgets ==\n(?: .*\n)+/m, "Budgets == {Budget(1, 1, 1, 1)}\n");
@@ -77,7 +79,9 @@ test.each(["compiled", "tlc"])(
     expect(stdout).toContain("--allow LastAppliedGrows --random-steps 0\n");
     expect(exitCode).toBe(1);
 
-    const harm = await lockstep(`model First --engine ${engine} --only-harm${CALM}`);
+    const harm = await lockstep(
+      `model First --engine ${engine} --only-harm --allow Unproved${CALM}`,
+    );
     expect(harm.stdout).toMatch(
       /Checked: ElectionSafety.*IdealRunCommits, NoTermIsWonTwice, LeaderAppendOnly, IdealRunIsOfNext\n/,
     );

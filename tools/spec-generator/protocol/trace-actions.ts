@@ -27,8 +27,16 @@ const EVENT_FIELDS: Readonly<Record<string, string>> = {
   next: "e.configuration[1]",
 };
 
+/** No follower sends these. It may send a request of a new type, such as one for a read. */
+const ISSUED_REQUESTS = [
+  "RequestVoteRequest",
+  "AppendEntriesRequest",
+  "InstallSnapshotRequest",
+  "ConfirmLeadershipRequest",
+];
+
 export function traceActions(vocabulary: Vocabulary): string {
-  const requests = [...vocabulary.messages.keys()].filter((type) => type.endsWith("Request"));
+  const requests = [...vocabulary.messages.keys()].filter((type) => ISSUED_REQUESTS.includes(type));
   return [
     HEAD,
     "\\* For RequestTypes.",

@@ -11,28 +11,46 @@ import {
 import { SITUATIONS } from "../../../tla/model-check/first/situations.ts";
 import { ERROR_FACTS } from "../../../tla/model-check/verdict.ts";
 import { counted, withCommas } from "../../progress.ts";
+import { EDITED, UNPROVED } from "./acceptance.ts";
+import type { ChangedClaim } from "./coverage.ts";
 import type { UncheckedEdit } from "./other-checks.ts";
+import type { EditProof } from "./proof.ts";
+import { describeClaims, describeGap, describeRemarks } from "./proof-text.ts";
 import type { Run } from "./search.ts";
 
 /**
  * - `unsafe`: a run ends in harm.
- * - `holds`: each model passes, and they have checked each edit.
- * - `no-harm-found`: the same, but for some stricter properties.
+ * - `holds`: each model passes, they have checked each edit, and safety is proved with the edits.
+ * - `needs-review`: the same, but an edit changes what the proofs claim.
+ * - `not-proved`: each model passes, but safety is not proved.
+ * - `no-harm-found`: each model passes, but for some stricter properties.
  * - `no-verdict`: no harm was found, but a model or an edit could not be checked.
  */
-export type Answer = "unsafe" | "holds" | "no-harm-found" | "no-verdict";
+export type Answer =
+  "unsafe" | "holds" | "needs-review" | "not-proved" | "no-harm-found" | "no-verdict";
 
 export interface Findings {
   readonly runs: readonly Run[];
   readonly unchecked: readonly UncheckedEdit[];
   /** The models that some of those edits need. */
   readonly leftOut: readonly string[];
+  /** Null if there is no edit, or if the search has found something. */
+  readonly proof: EditProof | null;
+  /** The names of `--allow` that are about the proof. */
+  readonly accepted: readonly string[];
 }
 
-export function decide({ runs, unchecked }: Findings): Answer {
+export function decide(findings: Findings): Answer {
+  const { runs, unchecked, proof } = findings;
   if (findHarm(runs) !== undefined) return "unsafe";
   if (unchecked.length > 0 || listIncomplete(runs).length > 0) return "no-verdict";
-  return listBroken(runs).length > 0 ? "no-harm-found" : "holds";
+  if (listBroken(runs).length > 0) return "no-harm-found";
+  if (proof?.gap) return "not-proved";
+  return listOpenClaims(findings).length > 0 ? "needs-review" : "holds";
+}
+
+function listOpenClaims({ proof, accepted }: Findings): ChangedClaim[] {
+  return proof?.changedClaims.filter(({ name }) => !accepted.includes(EDITED + name)) ?? [];
 }
 
 function findHarm(runs: readonly Run[]): string | undefined {
@@ -56,7 +74,7 @@ function listIncomplete(runs: readonly Run[]): string[] {
 interface Context {
   /** The command that was run, without `--allow` and `--random-steps`. */
   readonly command: string;
-  /** The properties of `--allow`. */
+  /** The names of `--allow`. */
   readonly allowed: readonly string[];
   /** What to say after `holds`. */
   readonly limits: readonly string[];
@@ -78,17 +96,59 @@ export function describeAnswer(findings: Findings, context: Context): string[] {
       return [...showSigns(runs), ...describeGaps(findings), ...onTheWay];
     case "no-harm-found":
       return [...showSigns(runs), ...adviseAllow(runs, context)];
-    case "holds": {
-      const { allowed, limits, coverage } = context;
-      const except =
-        allowed.length === 0 ? "" : ` Allowed, and not checked: ${allowed.join(", ")}.`;
-      return [
-        `ALL HOLDS  Nothing is violated within the bounds.${except}`,
-        ...describeCoverage(coverage),
-        ...limits,
-      ];
-    }
+    case "not-proved":
+    case "needs-review":
+      return adviseAccept(findings, context);
+    case "holds":
+      return describePass(findings, context);
   }
+}
+
+function describePass({ proof }: Findings, { allowed, limits, coverage }: Context): string[] {
+  const isProved = proof !== null && proof.proved.length > 0;
+  const except = allowed.length === 0 ? "" : ` Allowed, and not checked: ${allowed.join(", ")}.`;
+  const claim = isProved
+    ? `Safety is proved with your edit (${proof.proved.join(", ")}).`
+    : "Nothing is violated within the bounds.";
+  return [
+    `ALL HOLDS  ${claim}${except}`,
+    ...describeCoverage(coverage),
+    ...(proof === null ? [] : describeRemarks(proof)),
+    ...(isProved ? [] : limits),
+  ];
+}
+
+function adviseAccept(findings: Findings, context: Context): string[] {
+  const { proof } = findings;
+  ok(proof !== null, "only a proof leaves something to accept");
+  const claims = listOpenClaims(findings);
+  const names = claims.map(({ name }) => EDITED + name);
+  const basis =
+    proof.proved.length > 0 ? "The proofs hold" : "Nothing is violated within the bounds";
+  const verdict =
+    proof.gap === null
+      ? [`NEEDS REVIEW  ${basis}, but your edit changes what is claimed.`]
+      : [
+          "NOT PROVED  The search has found no harm, but safety is not proved.",
+          ...describeGap(proof.gap, proof),
+        ];
+  return [
+    ...verdict,
+    ...describeClaims(claims),
+    ...describeRemarks(proof),
+    ...describeCoverage(context.coverage),
+    proof.gap === null
+      ? "  Read those edits. If the properties still say what you mean, accept them:"
+      : "  To go on without a proof:",
+    repeatCommand(proof.gap === null ? names : [UNPROVED, ...names], context),
+  ];
+}
+
+/** The command that was run, with more names for `--allow`. */
+function repeatCommand(names: readonly string[], { command, allowed, randomSteps }: Context) {
+  const options = [...new Set([...allowed, ...names])].map((name) => `--allow ${name}`);
+  if (randomSteps !== undefined) options.push(`--random-steps ${randomSteps}`);
+  return keepWhole(`    ${command} ${options.join(" ")}`);
 }
 
 function describeHarm(runs: readonly Run[]): string {
@@ -111,7 +171,8 @@ function showSigns(runs: readonly Run[]): string[] {
 }
 
 /** What was searched beyond the budgets of the models. */
-function describeCoverage({ behaviors, eventful, steps, servers, gaps }: RandomCoverage): string[] {
+function describeCoverage(coverage: RandomCoverage): string[] {
+  const { behaviors, eventful, steps, servers, taken, gaps } = coverage;
   const sizes = servers
     .toSorted()
     .join(", ")
@@ -121,21 +182,27 @@ function describeCoverage({ behaviors, eventful, steps, servers, gaps }: RandomC
       ? "No random behavior has searched beyond the budgets of the models."
       : `Beyond the budgets, ${counted(behaviors, "random behavior")} of ${sizes} servers took ${counted(steps, "step")}. ` +
         `${withCommas(eventful)} of them had a commit and several leaders.`;
-  return [searched, ...gaps].map((line) => `  ${line}`);
+  const { Timeout: timeouts, ...added } = taken;
+  const counts = Object.entries(added).map(([name, count]) => `${name} ${withCommas(count)}`);
+  const ofActions =
+    timeouts === undefined
+      ? []
+      : [
+          `Their steps of new actions: ${counts.join(", ")}. For comparison: Timeout ${withCommas(timeouts)}.`,
+        ];
+  return [searched, ...ofActions, ...gaps].map((line) => `  ${line}`);
 }
 
 function adviseAllow(runs: readonly Run[], context: Context): string[] {
-  const { command, allowed, coverage, randomSteps } = context;
+  const { coverage, randomSteps } = context;
   const broken = listBroken(runs);
-  const options = [...allowed, ...broken].map((name) => `--allow ${name}`);
-  if (randomSteps !== undefined) options.push(`--random-steps ${randomSteps}`);
   const longer = 10 * Math.max(randomSteps ?? 0, RANDOM_STEPS);
   return [
     `NO HARM FOUND  But these stricter properties no longer hold: ${broken.join(", ")}.`,
     ...describeCoverage(coverage),
     `  ${weighSigns(broken)} To search longer, add --random-steps ${longer}.`,
     "  Read the steps above. If your design means to allow them, accept just these properties:",
-    keepWhole(`    ${command} ${options.join(" ")}`),
+    repeatCommand(broken, context),
   ];
 }
 

@@ -1,4 +1,5 @@
 /** `lockstep model First`, or another model for edits: several searches, and one answer. */
+import { DEFINED } from "../../../prove/prover/kinds.ts";
 import { keepWhole } from "../../../support/keep-whole.ts";
 import { withScratchFolder } from "../../../support/scratch.ts";
 import { showUnit } from "../../../tla/edits/unchecked.ts";
@@ -7,11 +8,7 @@ import { adviseOnConstant } from "../../../tla/engine/unproved.ts";
 import { findUnassigned } from "../../../tla/model-check/first/constants.ts";
 import { listEditedModels } from "../../../tla/model-check/first/model-edits.ts";
 import { type Plan, planFirst } from "../../../tla/model-check/first/plan.ts";
-import {
-  RANDOM_STEPS,
-  type RandomCoverage,
-  RandomSearch,
-} from "../../../tla/model-check/first/random/random-search.ts";
+import { RANDOM_STEPS, RandomSearch } from "../../../tla/model-check/first/random/random-search.ts";
 import { readSpecEdits, type SpecEdits } from "../../../tla/model-check/first/spec-edits.ts";
 import { folderOf, type Model, readManifest } from "../../../tla/model-check/manifest.ts";
 import type { ModelVerdict } from "../../../tla/model-check/verdict.ts";
@@ -23,9 +20,10 @@ import { duration } from "../../progress.ts";
 import type { ModelArguments } from "../arguments.ts";
 import { listAllowed, NO_HARM_FOUND } from "../early-signs.ts";
 import { announceIgnored, countsText, verdictText } from "../text.ts";
-import { decide, describeAnswer, listBroken } from "./answer.ts";
+import { UNPROVED } from "./acceptance.ts";
+import { decide, describeAnswer, type Findings, listBroken } from "./answer.ts";
 import { findOtherChecks } from "./other-checks.ts";
-import { type Run, searchInTurn } from "./search.ts";
+import { type Run, searchInTurn, toRun } from "./search.ts";
 
 /** So many edits are named before the search. */
 const NAMED_EDITS = 5;
@@ -48,22 +46,44 @@ export async function checkEdits(
   announce(models, edits, io);
 
   const runs: Run[] = [];
-  const coverage: RandomCoverage = await withScratchFolder("lockstep-first-", async (scratch) => {
+  const searched: Findings = {
+    runs,
+    unchecked: findOtherChecks(plan, edits),
+    leftOut: plan.leftOut,
+    proof: null,
+    accepted: options.acceptedGaps,
+  };
+  const needsProof = named.name === "First" && edits.edited.length + edits.removed.length > 0;
+  const { coverage, proof } = await withScratchFolder("lockstep-first-", async (scratch) => {
     const random = new RandomSearch(plan.runs, {
-      folders: edits.folders,
+      edits,
       randomSteps: options.randomSteps ?? RANDOM_STEPS,
       announce: (line) => io.stderr(`${line}\n`),
       scratch,
       check,
     });
-    for await (const run of searchInTurn(plan.runs, { edits, allowed, scratch, check, random })) {
+    const report = (run: Run) => {
       runs.push(run);
       if (!options.json) io.stdout(describeRun(run, runs, models.length === 1, io));
-    }
-    return random.coverage;
+    };
+    for await (const run of searchInTurn(plan.runs, { edits, allowed, scratch, check, random }))
+      report(run);
+    const { coverage } = random;
+    if (!needsProof || decide(searched) !== "holds") return { coverage, proof: null };
+
+    const { proveEdits } = await import("./proof.ts");
+    const skipsProofs = options.acceptedGaps.includes(UNPROVED);
+    const proof = await proveEdits(edits, { skipsProofs, allowed: options.allowed }, io);
+    const { gap } = proof;
+    if (gap?.kind !== "lost" || gap.lemma === DEFINED) return { coverage, proof };
+
+    const aimed = await random.aimAt(gap);
+    if (aimed === null) return { coverage, proof };
+    if (aimed.harm !== null) report(toRun(aimed.harm));
+    return { coverage, proof: { ...proof, gap: { ...gap, stepsToLemma: aimed.stepsToLemma } } };
   });
 
-  const findings = { runs, unchecked: findOtherChecks(plan, edits), leftOut: plan.leftOut };
+  const findings = { ...searched, proof };
   const answer = decide(findings);
   if (options.json) {
     const leftOut = options.engine === "compiled" && { leftOut: [] };
@@ -79,18 +99,21 @@ export async function checkEdits(
         unchecked,
         unreached,
         random: coverage,
+        proof,
       }),
     );
   } else {
     const engine = options.engine === "compiled" ? " --engine compiled" : "";
     const onlyHarm = options.looksOnlyForHarm ? " --only-harm" : "";
     const command = keepWhole(`npx lockstep model ${named.name}${engine}${onlyHarm}`);
-    const { allowed, randomSteps } = options;
+    const { randomSteps } = options;
+    const allowed = [...options.allowed, ...options.acceptedGaps];
     const limits = describeLimits(models, edits, engine);
     const lines = describeAnswer(findings, { command, allowed, limits, coverage, randomSteps });
     io.stdout(`${lines.join("\n")}\n`);
   }
-  if (answer === "holds" && options.looksOnlyForHarm) io.stderr(NO_HARM_FOUND);
+  if (answer === "holds" && options.looksOnlyForHarm && !proof?.proved.length)
+    io.stderr(NO_HARM_FOUND);
   if (answer === "holds" && edits.edited.length > 0) io.stderr(NEXT.fuzz);
   return answer === "holds" ? EXIT.holds : EXIT.violated;
 }

@@ -1,7 +1,7 @@
 /** Runs the planned models in turn. Random behaviors look for harm after an early sign, and at the end. */
 import { sortUntaken } from "../../../tla/model-check/first/needless-actions.ts";
 import type { Planned } from "../../../tla/model-check/first/plan.ts";
-import { isStricter, reconfigure } from "../../../tla/model-check/first/properties.ts";
+import { isStricter, reconfigure, STALLS } from "../../../tla/model-check/first/properties.ts";
 import type {
   Confirmation,
   RandomSearch,
@@ -67,7 +67,7 @@ export async function* searchInTurn(
         unreached: found.neverTaken.filter(isSituation),
       };
       if (found.result === "pass") break;
-      if (broken === null) return;
+      if (broken === null) return yield* searchAfterStall(found, random);
       const signed = { model: given, added };
       const harm =
         (await random.findHarmAfter(signed, found)) ??
@@ -82,8 +82,14 @@ export async function* searchInTurn(
   for await (const other of random.confirmOthers(dropped)) yield toRun(other);
 }
 
+/** The random behaviors have no schedule to be stuck in. So they may still find harm. */
+async function* searchAfterStall({ violated }: ModelVerdict, random: RandomSearch) {
+  const harm = STALLS.includes(violated ?? "") ? await random.findHarm() : null;
+  if (harm !== null) yield toRun(harm);
+}
+
 /** A behavior of the random search, as the chosen engine has checked it. */
-function toRun({ model, verdict }: Confirmation): Run {
+export function toRun({ model, verdict }: Confirmation): Run {
   const { violated } = verdict;
   const broken = violated !== null && isStricter(violated) ? violated : null;
   return { model, verdict, broken, needless: [], unreached: [], isRandom: true };

@@ -25,15 +25,11 @@ export const HARM_IN_WORDS: Readonly<Record<string, string>> = {
 
 export const HARM = Object.keys(HARM_IN_WORDS);
 
+/** One of these is violated if a model's run without faults is stuck. */
+export const STALLS = ["IdealRunElects", "IdealRunCommits", "OpeningSucceeds"];
+
 /** Without these, a model says nothing: it is stuck, or takes steps that the spec forbids. */
-export const PREMISES = [
-  "IdealRunElects",
-  "IdealRunCommits",
-  "IdealRunIsOfNext",
-  "EachStepIsOfNext",
-  "OpeningSucceeds",
-  "Deadlock",
-];
+export const PREMISES = [...STALLS, "IdealRunIsOfNext", "EachStepIsOfNext", "Deadlock"];
 
 /** Raft keeps these, and most mistakes break one before they do harm. A safe design may too. */
 export const EARLY_SIGNS = [

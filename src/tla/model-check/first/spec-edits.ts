@@ -16,6 +16,8 @@ export interface SpecEdits extends EditedSpec {
   readonly folders: readonly string[];
   /** The definitions and variables that are new, or differ from accepted.json. */
   readonly edited: readonly Unit[];
+  /** Those of accepted.json that are gone. */
+  readonly removed: readonly Pick<Unit, "module" | "name">[];
 }
 
 /** @throws RefusedError if accepted.json or copies.json is damaged */
@@ -24,11 +26,15 @@ export function readSpecEdits(folders: readonly string[]): SpecEdits {
   const modules = new Map(Object.keys(accepted).flatMap((name) => [...readModules(name, folders)]));
   const uses = new Uses(modules);
   const edited = uses.units.filter((unit) => !isAccepted(unit, accepted));
-  return { folders, modules, uses, accepted, edited };
+  const present = new Set(uses.units.map(keyOf));
+  const removed = Object.entries(accepted)
+    .flatMap(([module, row]) => Object.keys(row).map((name) => ({ module, name })))
+    .filter((unit) => !present.has(keyOf(unit)));
+  return { folders, modules, uses, accepted, edited, removed };
 }
 
 /** Units are compared by this, because each check may read its own. */
-export function keyOf({ module, name }: Unit): string {
+export function keyOf({ module, name }: Pick<Unit, "module" | "name">): string {
   return `${module}.${name}`;
 }
 

@@ -67,7 +67,8 @@ export class Behavior implements Past {
    */
   advance(): void {
     const kind = this.#random.pick(this.#mix.initiatives);
-    if (kind === "partition") this.#cutOff = this.#drawServers();
+    if (typeof kind === "number") this.#takeNewAction(kind);
+    else if (kind === "partition") this.#cutOff = this.#drawServers();
     else if (kind === "late") this.#deliverOneOf(this.delayed);
     else if (kind === "repeat") this.#deliverOneOf(this.#listLetters());
     else if (kind === "backlog") this.#deliverBacklog();
@@ -152,6 +153,13 @@ export class Behavior implements Past {
     if (effects.size === 0) return;
     this.#take({ ...move, effect: random.pick([...effects]) }, successors);
     for (const server of this.#servers) this.#react(server);
+  }
+
+  /** The move chooses among the steps of all servers. */
+  #takeNewAction(index: number): void {
+    const server = this.#random.pick(this.#servers);
+    if (this.#take({ kind: "new", server, index, choice: this.#random.next() }) === null) return;
+    for (const each of this.#servers) this.#react(each);
   }
 
   #deliverOneOf(letters: Letter[]): void {

@@ -11,6 +11,15 @@ import { folderOf } from "../../manifest.ts";
 import { listEditedModels } from "../model-edits.ts";
 import type { Planned } from "../plan.ts";
 import { EARLY_SIGNS, HARM } from "../properties.ts";
+import type { SpecEdits } from "../spec-edits.ts";
+import {
+  listNewActions,
+  NEW_MODULE,
+  NEW_NEXT,
+  type NewAction,
+  NOT_TAKEN,
+  writeNewActions,
+} from "./new-actions.ts";
 
 export interface Cluster {
   /** The module with the moves, and any other one that the configuration needs. */
@@ -19,6 +28,8 @@ export interface Cluster {
   readonly hasExtensions: boolean;
   /** The number of servers. */
   readonly size: number;
+  /** The actions that the edit has added. */
+  readonly newActions: readonly NewAction[];
 }
 
 /** These replacements only keep an exhaustive search small. */
@@ -45,6 +56,7 @@ export function findCluster({ model, added }: Planned, folders: readonly string[
       isOwn ? [model.module] : [],
     ),
     hasExtensions,
+    newActions: [],
     size: typeof servers === "object" && "set" in servers ? servers.set.length : 0,
     configuration: {
       ...own,
@@ -79,6 +91,27 @@ export function listClusters(planned: readonly Planned[], folders: readonly stri
   return [...clusters, { ...four, size: 5, configuration: { ...four.configuration, constants } }];
 }
 
+/** The cluster with the actions that the edit has added. */
+export function addNewActions(cluster: Cluster, edits: SpecEdits): Cluster {
+  const { hasExtensions, configuration } = cluster;
+  const newActions = listNewActions(edits, hasExtensions);
+  if (newActions.length === 0) return cluster;
+  const properties = [
+    ...configuration.properties,
+    ...newActions.map(({ name }) => NOT_TAKEN + name),
+  ];
+  const answersReads = edits.edited.some(
+    ({ name, words }) => name !== "Answer" && words.join(" ").includes("answered '"),
+  );
+  const watch = { name: "ClientsWatch", module: null, target: "ClientsWatchAnyRead" };
+  const overrides = [...configuration.overrides, ...(hasExtensions && answersReads ? [watch] : [])];
+  return {
+    ...cluster,
+    newActions,
+    configuration: { ...configuration, next: NEW_NEXT, properties, overrides },
+  };
+}
+
 export interface LoadedCluster extends Cluster {
   readonly spec: CompiledSpec;
   readonly modelValues: ModelValues;
@@ -97,8 +130,8 @@ export class ClusterLoader {
   }
 
   async load(cluster: Cluster): Promise<LoadedCluster> {
-    const { modules, configuration } = cluster;
-    const code = generate({ spec: await this.#read(modules), configuration });
+    const { configuration } = cluster;
+    const code = generate({ spec: await this.#read(cluster), configuration });
     const modelValues = new ModelValues();
     const constants = constantsOf(configuration.constants, modelValues);
     const spec = this.#specs.getOrInsertComputed(code, () => loadSpec(code, constants));
@@ -112,14 +145,20 @@ export class ClusterLoader {
     spec.configure(constantsOf(configuration.constants, modelValues));
   }
 
-  async #read(modules: readonly string[]): Promise<SpecTree> {
+  async #read({ modules, newActions }: Cluster): Promise<SpecTree> {
     const root = modules.join("And");
-    if (modules.length > 1) {
-      const text = `---- MODULE ${root} ----\nEXTENDS ${modules.join(", ")}\n====\n`;
-      writeFileSync(join(this.#scratch, `${root}.tla`), text);
-    }
-    const tree = this.#trees.get(root) ?? (await readTree(root, this.#folders));
+    if (modules.length > 1)
+      this.#write(root, `---- MODULE ${root} ----\nEXTENDS ${modules.join(", ")}\n====\n`);
+    const known = this.#trees.get(root);
+    if (known !== undefined) return known;
+
+    if (newActions.length > 0) this.#write(NEW_MODULE, writeNewActions(root, newActions));
+    const tree = await readTree(newActions.length > 0 ? NEW_MODULE : root, this.#folders);
     this.#trees.set(root, tree);
     return tree;
+  }
+
+  #write(module: string, text: string): void {
+    writeFileSync(join(this.#scratch, `${module}.tla`), text);
   }
 }

@@ -44,8 +44,8 @@ const REACTIONS = [
 
 /** The rates are in a thousand. */
 export interface Mix {
-  /** One that stands there twice is drawn twice as often. */
-  readonly initiatives: readonly (Initiative | "react" | "backlog")[];
+  /** One that stands there twice is drawn twice as often. A number is the index of a new action. */
+  readonly initiatives: readonly (Initiative | "react" | "backlog" | number)[];
   /** How often a message is delayed. */
   readonly delays: number;
   /** How often a server puts off what follows from its state, such as to apply an entry. */
@@ -86,7 +86,7 @@ export function drawMix(random: Random, hasExtensions: boolean): Mix {
  * partition. One old message seldom meets the state in which it does harm.
  */
 export function addBacklogs(mix: Mix): Mix {
-  const initiatives = mix.initiatives.filter((kind) => !["late", "repeat"].includes(kind));
+  const initiatives = mix.initiatives.filter((kind) => kind !== "late" && kind !== "repeat");
   const backlogs = Array(Math.ceil(initiatives.length / 5)).fill("backlog");
   return { ...mix, initiatives: [...initiatives, ...backlogs] };
 }
@@ -95,4 +95,16 @@ export function addBacklogs(mix: Mix): Mix {
 export function leaveOutReactions(mix: Mix, random: Random): Mix {
   const leftOut = REACTIONS.filter(([, share]) => random.happens(share));
   return { ...mix, leftOutReactions: leftOut.map(([variable]) => variable) };
+}
+
+/** The share of behaviors that have a new action, in a thousand, and its greatest weight there. */
+const OF_NEW_ACTION = { share: 700, most: 6 };
+
+/** The same mix with some of the new actions, by their indexes. Each weighs as much as a timeout. */
+export function addInitiatives(mix: Mix, actions: readonly number[], random: Random): Mix {
+  const { share, most } = OF_NEW_ACTION;
+  const added = actions.flatMap((index) =>
+    random.happens(share) ? Array(random.between(Math.ceil(most / 4), most)).fill(index) : [],
+  );
+  return { ...mix, initiatives: [...mix.initiatives, ...added] };
 }

@@ -22,7 +22,8 @@ export type MoveKind =
   | "toggle"
   | "compact"
   | "read"
-  | "handover";
+  | "handover"
+  | "new";
 
 /** It says what a server tries, and not the result. So it keeps its meaning if earlier moves go. */
 export interface Move {

@@ -9,8 +9,10 @@ import type { Model } from "../../manifest.ts";
 import type { ModelVerdict } from "../../verdict.ts";
 import type { Planned } from "../plan.ts";
 import { HARM, STRONG_SIGNS } from "../properties.ts";
+import type { SpecEdits } from "../spec-edits.ts";
 import type { Past } from "./behavior.ts";
 import {
+  addNewActions,
   type Cluster,
   ClusterLoader,
   findCluster,
@@ -18,7 +20,8 @@ import {
   listClusters,
 } from "./cluster.ts";
 import { type Found, writeFoundModel } from "./found-model.ts";
-import { listProperties, type Roamed, roam } from "./roam.ts";
+import { type Lemma, LemmaWatch } from "./lemma-watch.ts";
+import { LEMMA, listProperties, type Roamed, type RoamOptions, roam } from "./roam.ts";
 import { shrink } from "./shrink.ts";
 
 /** The steps of all behaviors from the first state, unless `--random-steps` is given. */
@@ -29,6 +32,9 @@ const SHARE_OF_SIGN = 0.1;
 
 /** The search with backlogs gets so many times the steps. */
 const SHARE_OF_BACKLOGS = 2;
+
+/** The search for a lost lemma gets this share of the steps. Each of its steps costs more. */
+const SHARE_OF_LEMMA = 0.5;
 
 /** A step that must also be tested against `Next` costs about so many others. */
 const COST_OF_GUARD = 4;
@@ -41,6 +47,8 @@ export interface RandomCoverage {
   steps: number;
   /** The sizes of the clusters. */
   readonly servers: number[];
+  /** How often they have taken each new action, and Timeout. Empty without a new action. */
+  readonly taken: Record<string, number>;
   /** A sentence for each part that was not searched. */
   readonly gaps: string[];
 }
@@ -51,8 +59,15 @@ export interface Confirmation {
   readonly verdict: ModelVerdict;
 }
 
+/** What the search for a lost lemma has found. */
+export interface Aimed {
+  readonly harm: Confirmation | null;
+  /** The steps of the shortest behavior that violates the lemma. Null if none does. */
+  readonly stepsToLemma: number | null;
+}
+
 export interface RandomOptions {
-  readonly folders: readonly string[];
+  readonly edits: SpecEdits;
   readonly scratch: string;
   readonly randomSteps: number;
   readonly check: (model: Model) => Promise<ModelVerdict>;
@@ -66,6 +81,7 @@ export class RandomSearch {
     eventful: 0,
     steps: 0,
     servers: [],
+    taken: {},
     gaps: [],
   };
   readonly #planned: readonly Planned[];
@@ -79,15 +95,15 @@ export class RandomSearch {
   constructor(planned: readonly Planned[], options: RandomOptions) {
     this.#planned = planned;
     this.#options = options;
-    this.#loader = new ClusterLoader(options.folders, options.scratch);
+    this.#loader = new ClusterLoader(options.edits.folders, options.scratch);
   }
 
   /** Goes on from the last state of a model's counterexample. Null unless that ends in harm. */
   async findHarmAfter(signed: Planned, sign: ModelVerdict): Promise<Confirmation | null> {
-    const { folders, randomSteps } = this.#options;
+    const { edits, randomSteps } = this.#options;
     const { result, lastState, counterexample } = sign;
     if (result !== "fail" || lastState === undefined || randomSteps === 0) return null;
-    const cluster = await this.#load(findCluster(signed, folders));
+    const cluster = await this.#load(findCluster(signed, edits.folders));
     if (cluster === null) return null;
 
     const [origin = {}] = listInitialStates(cluster);
@@ -108,10 +124,10 @@ export class RandomSearch {
 
   /** Searches from the first state, in each cluster. A second call does nothing. */
   async findHarm(): Promise<Confirmation | null> {
-    const { folders, randomSteps } = this.#options;
+    const { edits, randomSteps } = this.#options;
     if (this.#others !== null || randomSteps === 0) return null;
     this.#others = [];
-    const clusters = listClusters(this.#planned, folders);
+    const clusters = listClusters(this.#planned, edits.folders);
     const weights = clusters.reduce((sum, each) => sum + weigh(each), 0);
     for (const each of clusters) {
       const cluster = await this.#load(each);
@@ -131,9 +147,9 @@ export class RandomSearch {
    * first state, in which many old messages arrive.
    */
   async findRareHarm(signed: Planned, sign: string): Promise<Confirmation | null> {
-    const { folders, randomSteps } = this.#options;
+    const { edits, randomSteps } = this.#options;
     if (!STRONG_SIGNS.includes(sign) || randomSteps === 0) return null;
-    const cluster = await this.#load(findCluster(signed, folders));
+    const cluster = await this.#load(findCluster(signed, edits.folders));
     if (cluster === null) return null;
     const name = `${nameCluster(cluster)}, with backlogs`;
     if (this.#hadBacklogs.has(name)) return null;
@@ -144,6 +160,37 @@ export class RandomSearch {
       hasBacklogs: true,
     });
     return await this.#confirmHarm(cluster, roamed, { name, beginsAtInit: true });
+  }
+
+  /**
+   * Looks for a violation of a lemma from the first state, and goes on from there to harm. Null if
+   * no cluster can evaluate the lemma.
+   */
+  async aimAt(lost: Lemma): Promise<Aimed | null> {
+    const { edits, scratch, randomSteps } = this.#options;
+    const clusters = listClusters(this.#planned, edits.folders).filter(
+      ({ hasExtensions }) => lost.proof === (hasExtensions ? "RaftComplete" : "Raft"),
+    );
+    const weights = clusters.reduce((sum, each) => sum + weigh(each), 0);
+    const lengths: number[] = [];
+    let aimed: Aimed | null = null;
+    for (const each of randomSteps === 0 ? [] : clusters) {
+      const cluster = await this.#load(each);
+      if (cluster === null) continue;
+      const watch = await this.#noteFailure(cluster, `${lost.lemma} cannot be evaluated`, () =>
+        LemmaWatch.load(lost, cluster, { folders: edits.folders, scratch }),
+      );
+      if (watch === null) return aimed;
+      const name = `${nameCluster(cluster)}, aimed at ${lost.lemma}`;
+      const steps = (randomSteps * SHARE_OF_LEMMA * weigh(each)) / weights;
+      const roamed = this.#roam(name, cluster, listInitialStates(cluster), steps, { watch });
+      const violation = roamed.violations.get(LEMMA);
+      if (violation !== undefined) lengths.push(violation.steps.length);
+      const harm = await this.#confirmHarm(cluster, roamed, { name, beginsAtInit: true });
+      aimed = { harm, stepsToLemma: lengths.length === 0 ? null : Math.min(...lengths) };
+      if (harm !== null) break;
+    }
+    return aimed;
   }
 
   /** The early signs that only `findHarm` has seen, and then an expression without a value. */
@@ -177,16 +224,23 @@ export class RandomSearch {
   /** Null if this cluster cannot run. A user's edit of a first model may not fit our moves. */
   async #load(cluster: Cluster | null): Promise<LoadedCluster | null> {
     if (cluster === null) return null;
-    try {
-      const loaded = await this.#loader.load(cluster);
+    return await this.#noteFailure(cluster, "No behavior could run", async () => {
+      const loaded = await this.#loader.load(addNewActions(cluster, this.#options.edits));
       if (!loaded.spec.assumptions.every((holds) => holds()))
         throw new RefusedError("An ASSUME is false.");
       if (listInitialStates(loaded).length === 0) throw new RefusedError("Init has no state.");
       return loaded;
+    });
+  }
+
+  /** Null, with a note, if the engine cannot run what is loaded. */
+  async #noteFailure<T>(cluster: Cluster, what: string, load: () => Promise<T>): Promise<T | null> {
+    try {
+      return await load();
     } catch (error) {
       const ours = [RefusedError, EvaluationError, MistakeError, UnreadError, MissingModuleError];
       if (!ours.some((kind) => error instanceof kind)) throw error;
-      this.#noteGap(cluster, `No behavior could run: ${(error as Error).message}`);
+      this.#noteGap(cluster, `${what}: ${(error as Error).message}`);
       return null;
     }
   }
@@ -201,7 +255,7 @@ export class RandomSearch {
     cluster: LoadedCluster,
     origins: readonly State[],
     steps: number,
-    kinds = { hasBacklogs: false },
+    kinds: RoamOptions = {},
   ): Roamed {
     const hasGuard = cluster.configuration.overrides.some((it) => it.name === "CalmStepIsAllowed");
     const bound = Math.ceil(steps / (hasGuard ? COST_OF_GUARD : 1));
@@ -211,6 +265,8 @@ export class RandomSearch {
     coverage.behaviors += roamed.behaviors;
     coverage.eventful += roamed.eventful;
     coverage.steps += roamed.steps;
+    for (const [action, count] of roamed.taken)
+      coverage.taken[action] = (coverage.taken[action] ?? 0) + count;
     if (!coverage.servers.includes(cluster.size)) coverage.servers.push(cluster.size);
     return roamed;
   }

@@ -8,18 +8,26 @@ import type { Value } from "../../../engine/values.ts";
 import { HARM } from "../properties.ts";
 import { Behavior, type Past } from "./behavior.ts";
 import type { LoadedCluster } from "./cluster.ts";
-import { addBacklogs, drawMix, leaveOutReactions } from "./mix.ts";
+import type { LemmaWatch } from "./lemma-watch.ts";
+import { addBacklogs, addInitiatives, drawMix, leaveOutReactions } from "./mix.ts";
+import type { Step } from "./moves.ts";
+import { NOT_TAKEN } from "./new-actions.ts";
 
 export interface Roamed {
   readonly behaviors: number;
   /** Those that have committed an entry, and have had at least two leaders. */
   readonly eventful: number;
   readonly steps: number;
+  /** How often each new action was taken. For comparison, it also has Timeout. */
+  readonly taken: ReadonlyMap<string, number>;
   /** For each violated property, the shortest behavior that violates it. At most one is harm. */
   readonly violations: ReadonlyMap<string, Past>;
   /** The first behavior in which an expression had no value. */
   readonly error: { readonly past: Past; readonly message: string } | null;
 }
+
+/** The name under which a violation of the watched lemma is kept. No property has it. */
+export const LEMMA = "the lemma";
 
 /** The initiatives of a behavior. One that goes on from an early sign takes half as many. */
 const INITIATIVES = 48;
@@ -42,14 +50,20 @@ export function listProperties(spec: CompiledSpec): StepPredicate[] {
   return [...invariants, ...spec.stepProperties];
 }
 
+export interface RoamOptions {
+  readonly hasBacklogs?: boolean;
+  /** A violation of its lemma counts as an early sign. So behaviors go on from there. */
+  readonly watch?: LemmaWatch;
+}
+
 /** The same cluster, origins and bound give the same result. */
 export function roam(
   cluster: LoadedCluster,
   origins: readonly State[],
   bound: number,
-  { hasBacklogs = false } = {},
+  { hasBacklogs = false, watch }: RoamOptions = {},
 ): Roamed {
-  const search = new Search(cluster, origins);
+  const search = new Search(cluster, origins, watch);
   while (search.cost < bound && !search.hasFoundHarm)
     search.addBehavior({
       hasBacklogs,
@@ -72,27 +86,33 @@ class Search implements Roamed {
   hasFoundHarm = false;
   error: Roamed["error"] = null;
   readonly violations = new Map<string, Past>();
+  readonly taken = new Map<string, number>();
   readonly #cluster: LoadedCluster;
   readonly #origins: readonly State[];
   readonly #random: Random;
   /** For each early sign, a fair sample of the behaviors up to it, and how many there were. */
   readonly #signs = new Map<string, { sample: Past[]; seen: number }>();
 
-  constructor(cluster: LoadedCluster, origins: readonly State[]) {
+  readonly #watch: LemmaWatch | undefined;
+
+  constructor(cluster: LoadedCluster, origins: readonly State[], watch?: LemmaWatch) {
+    this.#watch = watch;
     this.#cluster = cluster;
     this.#origins = origins;
-    this.#random = new Random(cluster.size);
+    // A search for a lemma comes after the others, and must not repeat their behaviors.
+    this.#random = new Random(watch === undefined ? cluster.size : 100 + cluster.size);
   }
 
   /** Half of the behaviors go on from an early sign, once there is one. */
   addBehavior({ hasAllReactions, hasBacklogs }: Kinds): void {
-    const { spec, hasExtensions } = this.#cluster;
+    const { spec, hasExtensions, newActions } = this.#cluster;
     const random = this.#random;
     const continues = this.#signs.size > 0 && random.happens(500);
     const past = continues
       ? random.pick(random.pick([...this.#signs.values()]).sample)
       : { origin: random.pick(this.#origins), steps: [], delayed: [] };
-    const plain = drawMix(random, hasExtensions);
+    const begun = newActions.flatMap(({ isHandler }, at) => (isHandler ? [] : at));
+    const plain = addInitiatives(drawMix(random, hasExtensions), begun, random);
     const drawn = hasBacklogs ? addBacklogs(plain) : plain;
     const mix = hasAllReactions ? drawn : leaveOutReactions(drawn, random);
     const behavior = new Behavior(spec, past, mix, random);
@@ -113,6 +133,7 @@ class Search implements Roamed {
     if (Cardinality(elections as Value) > 1 && asFunction(committed as Value).list().length > 0)
       this.eventful++;
     this.behaviors++;
+    if (newActions.length > 0) this.#count(behavior, past.steps.length);
     this.steps += behavior.steps.length - past.steps.length;
     this.cost += Math.max(LEAST_COST, behavior.steps.length - past.steps.length);
   }
@@ -127,13 +148,34 @@ class Search implements Roamed {
       this.#note(name, { origin, steps: [...steps], delayed: [...behavior.delayed] }, continues);
     };
     for (const each of spec.invariants) test(each.name, () => each.holds(state));
+    const watch = this.#watch;
+    if (watch !== undefined && !continues) test(LEMMA, () => watch.holds(behavior, known));
     for (const each of spec.stepProperties) {
+      if (each.name.startsWith(NOT_TAKEN)) continue;
       test(each.name, () =>
         steps
           .slice(known)
           .every((step, at) => each.holds(steps[known + at - 1]?.state ?? origin, step.state)),
       );
     }
+  }
+
+  /** A reaction, an arrival or a surprise may take a new action too. So each step is tested. */
+  #count({ origin, steps }: Behavior, known: number): void {
+    const add = (name: string, isTaken: (step: Step, before: State) => boolean) => {
+      const taken = steps.filter(
+        (step, at) => at >= known && isTaken(step, steps[at - 1]?.state ?? origin),
+      );
+      this.taken.set(name, (this.taken.get(name) ?? 0) + taken.length);
+    };
+    for (const { name, holds } of this.#cluster.spec.stepProperties) {
+      if (!name.startsWith(NOT_TAKEN)) continue;
+      add(
+        name.slice(NOT_TAKEN.length),
+        ({ state }, before) => !holdsOrIsNoSign(name, () => holds(before, state)),
+      );
+    }
+    add("Timeout", ({ move }) => move.kind === "timeout");
   }
 
   #note(name: string, past: Past, continues: boolean): void {
