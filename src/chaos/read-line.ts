@@ -23,6 +23,9 @@ const KINDS: Readonly<Record<MessageKind, Message["kind"]>> = {
   Other: "other",
 };
 
+const LOG_END = /^(last|log_?term|index$)/i;
+const VERDICT = /grant|reject|succe|accept|^ok$/i;
+
 /** What a line logs. */
 export interface Events {
   readonly isRestart: boolean;
@@ -68,8 +71,8 @@ export class LineReader {
 
 function readMessage(fields: Fields, peer: unknown): Message {
   const plain = KINDS[fields.type as MessageKind] ?? "other";
-  const ofPreVote = plain === "vote" ? "preVoteReply" : "preVote";
-  const kind = fields.preVote === true ? ofPreVote : plain;
+  const ofPreVote = plain === "vote" || isVerdict(fields.content) ? "preVoteReply" : "preVote";
+  const kind = fields.preVote === true || plain === "preVote" ? ofPreVote : plain;
   return {
     kind,
     peer: String(peer),
@@ -84,6 +87,17 @@ function readMessage(fields: Fields, peer: unknown): Message {
       isLastChunk: fields.done !== false,
     }),
   };
+}
+
+/**
+ * The check reads both directions of a pre-vote as one kind. A reply says yes or no. A request may
+ * have such a flag too, but it also says where its log ends.
+ */
+function isVerdict(content: unknown): boolean {
+  const fields = isObject(content) ? Object.entries(content) : [];
+  const namesLog = fields.some(([name, value]) => LOG_END.test(name) && Number(value) > 0);
+  const hasFlag = fields.some(([name, value]) => typeof value === "boolean" && VERDICT.test(name));
+  return hasFlag && !namesLog;
 }
 
 function readEntry({ term, configuration }: Fields): Entry {

@@ -141,6 +141,9 @@ export class Run {
     this.#requireStopped(server, events);
 
     const { plan } = this;
+    // The test hears of the step a moment later, so its copy of the storage may have this write.
+    if (server.isUnplugged && stored !== undefined)
+      this.recording?.add(server.name, { stored: { unlogged: true } });
     if (server.isUnplugged && (sent.length + applied.length > 0 || stored !== undefined))
       return false;
     if (isAsked && sent.some((it) => shouldDrop(plan.cluster, server, it))) return false;
