@@ -29,6 +29,8 @@ export type Steps<Result = void> = Generator<Step, Result>;
 export interface Scenario {
   /** Only this server's campaigns are heard. */
   favourite?: Server | undefined;
+  /** This server crashes as soon as its disk is doubtful. */
+  doubter?: Server | undefined;
   /** The first campaign for a term. */
   campaigns?: ((candidate: Server) => void) | undefined;
   /** A new leader's first request. */

@@ -1,9 +1,9 @@
 /** Which writes fail, and which are slow. */
 import type { Cluster } from "./cluster.ts";
 import { happens } from "./rates.ts";
-import { askByOldVote } from "./scenarios.ts";
 import type { Server } from "./server.ts";
 import type { WriteFault } from "./tape.ts";
+import { askByOldVote } from "./torn-vote.ts";
 
 /** In waits. The longest outlasts an election, so that a write can end in a later term. */
 const SLOW_WRITES = [2, 5, 12, 25];
@@ -22,13 +22,15 @@ export interface Aim {
   readonly write: number;
   /** Decides when the server asks. Undefined lets the write pass. */
   readonly strike: (may: { fail: boolean; wait: boolean }) => WriteFault | undefined;
+  /** Whether it waits for a later write if it lets one pass. */
+  readonly isLasting?: boolean;
 }
 
 export class Disks {
   /** Each holds until it has struck, or until the next choice. */
   readonly aims = new Map<Server, Aim>();
   readonly #cluster: Cluster;
-  /** The number of a write that has ended a doubtful disk, since its server's last message. */
+  /** The lowest number of a write that has ended a doubtful disk, since its server's last message. */
   #doubtfulWrite: number | undefined;
 
   constructor(cluster: Cluster) {
@@ -54,8 +56,12 @@ export class Disks {
   /** Decides on a write that the server has asked about. Undefined if it passes. */
   decide(server: Server, may: { fail: boolean; wait: boolean }): WriteFault | undefined {
     const cluster = this.#cluster;
-    const fault = server.isReachable ? this.aims.get(server)?.strike(may) : undefined;
-    this.aims.delete(server);
+    const aim = this.aims.get(server);
+    const fault = server.isReachable ? aim?.strike(may) : undefined;
+    // A replay finds the write by its number.
+    if (fault === undefined && aim?.isLasting)
+      this.aims.set(server, { ...aim, write: aim.write + 1 });
+    else this.aims.delete(server);
     if (fault === undefined) return undefined;
 
     cluster.note(`${typeof fault === "number" ? "delay" : "fail"} a write of ${server.name}`);
@@ -70,13 +76,15 @@ export class Disks {
     const { disk, name } = server;
     const wasDoubtful = disk.findDoubt(name) !== undefined;
     disk.store(changes);
-    if (!wasDoubtful && disk.findDoubt(name) !== undefined) this.#doubtfulWrite = disk.writes + 1;
+    if (wasDoubtful || disk.findDoubt(name) === undefined) return;
+    this.#doubtfulWrite = Math.min(disk.writes + 1, this.#doubtfulWrite ?? Infinity);
   }
 
   #chooseAim(server: Server): Aim | undefined {
     const { chance, rates, scenario } = this.#cluster;
     if (!server.isReachable || server.isUnplugged) return undefined;
 
+    if (scenario?.doubter === server) return this.#aimAtDoubt(server, 1);
     // The first write may store a term, or begin the truncation. Nothing is torn before a second.
     if (happens(chance, rates.tear) && this.#hasConflict(server))
       return this.#aimFailure(server, chance.pick([2, 2, 2, 3]), { isTear: true });
@@ -89,8 +97,12 @@ export class Disks {
       return { write: chance.pick([1, 1, 2]), strike: (may) => (may.wait ? waits : undefined) };
     }
     if (this.#doubtfulWrite !== undefined && happens(chance, DOUBT_RATE))
-      return { write: this.#doubtfulWrite, strike: () => this.#crashInDoubt(server) };
+      return this.#aimAtDoubt(server, this.#doubtfulWrite);
     return undefined;
+  }
+
+  #aimAtDoubt(server: Server, write: number): Aim {
+    return { write, strike: () => this.#crashInDoubt(server), isLasting: true };
   }
 
   #aimFailure(server: Server, write: number, { isTear = false } = {}): Aim {
@@ -109,7 +121,8 @@ export class Disks {
     if (doubt === undefined) return undefined;
     cluster.effects.count("crashInDoubt");
     const [candidate] = doubt.is === "vote" ? cluster.named([doubt.candidate]) : [];
-    if (candidate === undefined) this.#exposeLog(server);
+    if (cluster.scenario !== undefined) cluster.scenario.doubter = undefined;
+    else if (candidate === undefined) this.#exposeLog(server);
     else {
       // That candidate must not learn of the new term, or it would ask for a later one.
       cluster.network.split([candidate]);

@@ -5,7 +5,7 @@ import { Cluster, type Step, type Steps } from "./cluster.ts";
 import { Disks } from "./disks.ts";
 import { ASKS, chooseAsking, followSender } from "./elections.ts";
 import { disturbNetwork, makeFaults } from "./faults.ts";
-import type { Message } from "./message.ts";
+import { isLeaders, type Message } from "./message.ts";
 import { Pace } from "./pace.ts";
 import { findCommitted } from "./quorums.ts";
 import type { Rates } from "./rates.ts";
@@ -154,7 +154,8 @@ export class Plan {
   }
 
   noteReceived(server: Server, message: Message): void {
-    if (message.kind === "campaign") server.disk.noteAsked(message.peer, message.term);
+    if (message.kind === "campaign" || isLeaders(message))
+      server.disk.noteAsked(message.peer, message.term);
     noteEntries(server, message);
     this.pace.noteReceived(server, message, this.cluster.now);
     this.cluster.effects.noteReceived(server, message);

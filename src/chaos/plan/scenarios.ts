@@ -8,6 +8,7 @@ import { replaceVoters } from "./members.ts";
 import { happens } from "./rates.ts";
 import type { Server } from "./server.ts";
 import { disturbTransfer } from "./snapshots.ts";
+import { findTearable, tearVote } from "./torn-vote.ts";
 import { COMMIT, ELECTION, REPAIR, waitFor } from "./traffic.ts";
 
 type Play = (scenario: Scenario) => Steps;
@@ -32,7 +33,9 @@ export function chooseScenario(cluster: Cluster): Play {
 
     const mayReplace =
       servers.length > 3 && settings.voters === undefined && settings.witnesses.length === 0;
-    if (cluster.usesPreVotes && happens(random, 70)) yield* provokeRivals(cluster, scenario);
+    const voter = findTearable(cluster);
+    if (voter !== undefined && happens(random, 50)) yield* tearVote(cluster, scenario, voter);
+    else if (cluster.usesPreVotes && happens(random, 70)) yield* provokeRivals(cluster, scenario);
     else if (cluster.isOffered("compact") && happens(random, 35))
       yield* disturbTransfer(cluster, scenario);
     else if (cluster.isOffered("members") && mayReplace && happens(random, 25))
@@ -43,24 +46,6 @@ export function chooseScenario(cluster: Cluster): Play {
     else if (rates.tear > 0) yield* replaceAfterSearch(cluster);
     else yield* readFromDeposed(cluster);
   };
-}
-
-/**
- * A voter has crashed with a vote that this candidate has not asked for. The candidate now asks,
- * with a log that the others have left behind. The voter must compare the logs all the same.
- */
-export function* askByOldVote(
-  cluster: Cluster,
-  scenario: Scenario,
-  candidate: Server,
-  voter: Server,
-): Steps {
-  const { term } = candidate;
-  yield* cluster.restart([candidate]);
-  cluster.network.split([candidate, voter]);
-  scenario.favourite = candidate;
-  yield* waitFor(cluster, ELECTION, () => candidate.term > term);
-  yield* waitFor(cluster, COMMIT);
 }
 
 /** A deposed leader gets a read after its successor has committed. It must not serve that alone. */
