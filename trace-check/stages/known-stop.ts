@@ -32,7 +32,9 @@ export function* fitStop(
     else if (isLateSend(event, atStop[0])) lateSends.push(event);
   });
 
-  checker.facts.logs.close();
+  // Only the whole check follows the disks.
+  if (checker.disks === undefined) checker.facts.logs.close();
+  else checker.end();
 
   const lateSend = lateSends.findLast((late) => {
     const stop = atStop[0] as WireEvent;

@@ -15,7 +15,11 @@ export const KNOWN_FAULTS = {
   },
   lateSnapshotResetsMembers: {
     library: "hashicorp/raft and Apache Ratis",
-    cause: "a late snapshot sets the members back, and the old members then elect that server",
+    cause: "a late snapshot sets the members back, and that server then uses the old ones",
+  },
+  grantsTornVote: {
+    library: "hashicorp/raft",
+    cause: "a crash between the two writes of a vote gives that vote to an earlier candidate",
   },
   nonVoterConfirmsRead: {
     library: "hashicorp/raft",

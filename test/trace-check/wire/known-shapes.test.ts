@@ -1,7 +1,10 @@
 /** The name of a known bug fits that bug, and not another one that breaks the same rule. */
 import { expect, test } from "vitest";
 import { checkTraces } from "../../../src/check.ts";
+import { DiskScript } from "./disks/twins.ts";
 import { change, EMPTY, entry, Script } from "./script.ts";
+
+const ALL = ["n1", "n2", "n3", "n4", "n5"];
 
 /** n2 replaces the leader n1, and sends it a snapshot. `answer` writes what n1 does then. */
 function replace(answer: (run: Script, snapshot: Script["lines"][number]) => void): Script {
@@ -31,6 +34,23 @@ function leadAfterSnapshot(votes: string): Script {
   run.copy(1, "23", 1, EMPTY, [entry(1)]).copy(1, "23", 1, [1, 1], [change(1, "1234")], 1);
   run.accept(run.snapshot(1, 2, 1, [1, 1], "12345"));
   return run.elect(2, votes, 2, [2, 1]).commit(2, 2, [2, 1], 0);
+}
+
+/** The same snapshot, or none, and n2 then stores one of its own with these voters. */
+function storeAfterSnapshot(isReceived: boolean, voters: readonly string[]): Script {
+  const header = { voters: ALL, stores: ["snapshots"] };
+  const run = new DiskScript("12345", header).elect(1, "23", 1);
+  run.copy(1, "23", 1, EMPTY, [entry(1)]).copy(1, "23", 1, [1, 1], [change(1, "1234")], 1);
+  if (isReceived) run.accept(run.snapshot(1, 2, 1, [1, 1], "12345"));
+  return run.store(2, { snapshot: 2, snapshotTerm: 1, configuration: { voters } });
+}
+
+/** n2 has voted for n1, and has an entry of n3. It votes for n1 again, whose log is empty. */
+function voteForStaleLog(isTorn: boolean): Script {
+  const run = new DiskScript("12345", { stores: ["term", "vote"] }).win(1, "24", 1).win(3, "45", 2);
+  run.store(2, isTorn ? { term: 2 } : { term: 2, vote: "" }).copy(3, "2", 2, EMPTY, [entry(2)]);
+  run.restart(2).store(1, { term: 2, vote: "n1" });
+  return run.serve(run.ask(1, 2, 2), ...(isTorn ? [] : [{ vote: "n1" }]));
 }
 
 /** The leader of this term ends a joint phase that n1 has begun in term 1. */
@@ -72,6 +92,9 @@ test.for([
   ["a snapshot's voters elect", leadAfterSnapshot("35"), "lateSnapshotResetsMembers"],
   ["too few of any voters elect", leadAfterSnapshot("3"), undefined],
   ["a server that never voted elects", leadAfterSnapshot("36"), undefined],
+  ["a snapshot's voters are stored", storeAfterSnapshot(true, ALL), "lateSnapshotResetsMembers"],
+  ["other voters are stored", storeAfterSnapshot(true, ["n1", "n2"]), undefined],
+  ["old voters are stored without a late snapshot", storeAfterSnapshot(false, ALL), undefined],
   ["a new leader ends a joint phase", endJointPhase(2), "jointPhaseEndsEarly"],
   ["a leader does not wait for its own joint entry", endJointPhase(1), undefined],
   ["a follower acknowledges its stale entry", acknowledgeOne(1), "acknowledgesStaleLog"],
@@ -80,6 +103,17 @@ test.for([
   const [row] = (await checkTraces({ lines })).rows;
   expect(row?.verdict).toBe("FAILED");
   expect(row?.causes[0]?.fits, JSON.stringify(row)).toBe(name);
+});
+
+test.for([
+  ["a torn vote is granted", true, "grantsTornVote"],
+  ["a voter does not compare the logs", false, undefined],
+] as const)("%s", async ([, isTorn, name]) => {
+  const { lines } = voteForStaleLog(isTorn);
+  const { uncertified } = await checkTraces({ lines }, { allow: ["VoteWasAsked"] });
+  expect(uncertified?.map((it) => [it.cause, it.knownFault])).toEqual([
+    ["unexplainedElection", name],
+  ]);
 });
 
 test("the report of an ignored term shows the reply, and says to adopt the term", async () => {

@@ -1,6 +1,6 @@
 /** What the lines of a wire trace have logged. The rules read this when the trace has ended. */
 
-import type { AppliedValue } from "../../read/handlers/call.ts";
+import type { AppliedValue, LoggedConfiguration } from "../../read/handlers/call.ts";
 import type { AppliedEvent, At, MessageEvent, WireHeader } from "../../read/wire/format.ts";
 import { NO_INDEX } from "../../read/wire/format.ts";
 import { ApplyOrder, type Jump } from "./applying.ts";
@@ -150,6 +150,10 @@ export class WireServer {
   readonly signs = new Map<number, { readonly firstSent: At; ignoresLater?: At }>();
   /** The snapshots that it has rejected, or that are only a part. */
   readonly uninstalled = new Set<At>();
+  /** Its granted votes that its disk had before their candidate asked. */
+  readonly tornVotes = new Set<At>();
+  /** By the line of each snapshot that it has stored: its voters. */
+  readonly storedSnapshots = new Map<At, LoggedConfiguration>();
   /** Its replies whose matchIndex covers a snapshot, each with the requests that it may answer. */
   readonly installations: { at: At; term: number; requests: readonly WireRequest[] }[] = [];
   /**

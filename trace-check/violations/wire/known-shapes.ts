@@ -2,7 +2,7 @@
 import type { At, MessageEvent, WireEvent } from "../../read/wire/format.ts";
 import type { KnownFault } from "../../verdict/known-faults.ts";
 import { eventsOf, type Facts, type Tenure, type WireServer } from "./facts.ts";
-import { isJoint } from "./members.ts";
+import { isJoint, isSameVoters } from "./members.ts";
 import { isQuorum } from "./quorums.ts";
 import { endOf, type WireRequest } from "./requests.ts";
 
@@ -39,8 +39,11 @@ const SHAPES: readonly Shape[] = [
       "OwnTermIsCommitted",
       "IsOneVoterApart",
       "SnapshotHasVoters",
+      "VotersAreStored",
     ],
   },
+  { fault: "lateSnapshotResetsMembers", fits: storesLateVoters, rules: ["SnapshotHasVoters"] },
+  { fault: "grantsTornVote", fits: grantsTornVote, rules: ["LogIsUpToDate"] },
   // If the joint entry is not committed by any count, the rule itself names this bug.
   { fault: "jointPhaseEndsEarly", fits: endsJointPhaseAtOnce, rules: [] },
 ];
@@ -177,6 +180,21 @@ function votesByConflictingTail(facts: Facts, event: WireEvent): boolean {
 function leadsAfterLateSnapshot(facts: Facts, event: WireEvent): boolean {
   if (event.kind !== "sent" || !OF_LEADER.includes(event.message.type)) return false;
   const server = facts.server(event.server);
+  const votes = [server.name, ...(server.tenures.get(event.message.term)?.voters.keys() ?? [])];
+  return listLateVoters(facts, event).some((voters) => isQuorum(votes, voters));
+}
+
+/** Whether a server's own snapshot has the voters of such a late one. */
+function storesLateVoters(facts: Facts, event: WireEvent): boolean {
+  const stored = facts.server(event.server).storedSnapshots.get(event.at);
+  return (
+    stored !== undefined && listLateVoters(facts, event).some((it) => isSameVoters(it, stored))
+  );
+}
+
+/** The voters of each snapshot before an event that ends before a change which its receiver had already got. */
+function listLateVoters(facts: Facts, event: WireEvent) {
+  const server = facts.server(event.server);
   const hasChangeAfter = (request: WireRequest, after: number) => {
     for (let index = Math.max(after, request.index) + 1; index <= endOf(request); index++) {
       const point = facts.logs.pointAt(request.term, index);
@@ -186,13 +204,16 @@ function leadsAfterLateSnapshot(facts: Facts, event: WireEvent): boolean {
   };
   const isLate = ({ at, index }: WireRequest) =>
     server.receipts.some(({ request }) => request.at < at && hasChangeAfter(request, index));
-  const votes = [server.name, ...(server.tenures.get(event.message.term)?.voters.keys() ?? [])];
-  const elects = ({ at }: WireRequest) => {
-    const members = facts.snapshotVoters.find((it) => it.at === at)?.message.configuration;
-    return members !== undefined && isQuorum(votes, members);
-  };
   // A restart reads the members from the log again.
-  return listSnapshotsSinceStart(server, event.at).some((it) => isLate(it) && elects(it));
+  return listSnapshotsSinceStart(server, event.at)
+    .filter(isLate)
+    .flatMap(
+      ({ at }) => facts.snapshotVoters.find((it) => it.at === at)?.message.configuration ?? [],
+    );
+}
+
+function grantsTornVote(facts: Facts, { server, at }: WireEvent): boolean {
+  return facts.server(server).tornVotes.has(at);
 }
 
 /** Whether a leader's first entry ends the joint phase of an earlier term, which it does not call committed. */

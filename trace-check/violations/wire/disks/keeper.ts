@@ -51,6 +51,8 @@ export class Keeper {
   /** Each `term server` that has asked it for a vote, or has sent it entries. */
   readonly #askers = new Set<string>();
   readonly #leaders = new Set<string>();
+  /** The `term server` of a vote that its disk has had since before that server asked. */
+  #tornVote: string | undefined;
   /** The highest term that it has been asked in. */
   #askedIn = 0;
   /** The disk may have any entry of at most this term, up to this index. */
@@ -143,6 +145,11 @@ export class Keeper {
     return !this.#logs("term") || highest >= term;
   }
 
+  /** Whether the disk had this vote before its candidate asked, and has kept it. */
+  hasTornVote(term: number, candidate: string): boolean {
+    return this.#tornVote === `${term} ${candidate}`;
+  }
+
   /** Whether the disk has the entry that the leader of a term has at an index. */
   hasEntry(term: number, index: number): boolean {
     if (!this.#logs("entries") || index <= this.disk.base.index) return true;
@@ -223,8 +230,10 @@ export class Keeper {
   #checkAsked(at: At): void {
     const { vote, voteTerm, term } = this.disk;
     const isKnown = this.#knows.vote && (voteTerm ?? term) > this.#unlogged.term;
-    if (!isKnown || vote === "" || vote === this.#name) return;
-    if (!this.#askers.has(`${voteTerm ?? term} ${vote}`)) this.#around.doubt("VoteWasAsked", at);
+    const ballot = `${voteTerm ?? term} ${vote}`;
+    const isUnasked = vote !== "" && vote !== this.#name && !this.#askers.has(ballot);
+    this.#tornVote = isUnasked || this.#tornVote === ballot ? ballot : undefined;
+    if (isKnown && isUnasked) this.#around.doubt("VoteWasAsked", at);
   }
 
   #checkReplaced(replaced: Replaced, at: At): void {

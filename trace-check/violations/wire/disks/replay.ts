@@ -65,6 +65,7 @@ export class Replay {
         keeper.ask(step.term, step.at);
         break;
       case "vote":
+        if (keeper.hasTornVote(step.term, step.peer)) this.#server.tornVotes.add(step.at);
         keeper.show({ ...step, deed: `votes for ${step.peer} in term ${step.term}` }, step.peer);
         break;
       case "ack":
@@ -208,6 +209,7 @@ export class Replay {
   #checkSnapshotVoters(change: DiskChange, at: At): void {
     const { snapshot: index, snapshotTerm: term = 0, configuration } = change;
     if (index === undefined || index <= this.#cluster.start || configuration === undefined) return;
+    this.#server.storedSnapshots.set(at, configuration);
     const phase = this.#cluster.members.at({ index, term });
     if (!phase?.members || isSameVoters(phase.members, configuration)) return;
     const text = `${this.#server.name} stores a snapshot up to ${nameOf({ index, term })} with the voters ${votersText(configuration)}, but the log has ${votersText(phase.members)} there`;
