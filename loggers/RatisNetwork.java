@@ -11,11 +11,14 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 import org.apache.ratis.RaftConfigKeys;
 import org.apache.ratis.client.ClientFactory;
 import org.apache.ratis.client.RaftClientRpc;
@@ -30,7 +33,9 @@ import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.RaftServerRpc;
 import org.apache.ratis.server.ServerFactory;
 import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
@@ -51,6 +56,9 @@ import org.apache.ratis.util.function.CheckedFunction;
  * Copy this file, FaultyNetwork.java and RaftTrace.java. They need Java 25 and ratis-server.
  */
 public final class RatisNetwork implements AutoCloseable {
+  /** The header for a chaos test. With it, the check also holds each server's disk against its messages. */
+  public static final Map<String, ?> HEADER = Map.of("firstIndex", 0, "stores", List.of("term", "vote", "entries"));
+
   /** Ratis creates an RPC type from its class name, so the properties must say which network they mean. */
   private static final String KEY = "lockstep.network";
   private static final Map<String, RatisNetwork> OPEN = new ConcurrentHashMap<>();
@@ -58,6 +66,7 @@ public final class RatisNetwork implements AutoCloseable {
   private final String key = UUID.randomUUID().toString();
   private final RaftGroupId groupId;
   private final FaultyNetwork network;
+  private final boolean logsWrites;
   private final Map<String, RaftServer> running = new ConcurrentHashMap<>();
   /** The term of each snapshot that was sent, by its last index. */
   private final Map<Long, Long> snapshotTerms = new ConcurrentHashMap<>();
@@ -85,12 +94,17 @@ public final class RatisNetwork implements AutoCloseable {
 
   private RatisNetwork(RaftProperties properties, RaftGroup group, String path, long seed, List<String> laterServers,
       boolean doVotersChange) throws IOException {
-    this(properties, group, openNetwork(properties, group, path, seed, laterServers, doVotersChange));
+    this(properties, group, openNetwork(properties, group, path, seed, laterServers, doVotersChange), false);
   }
 
-  /** Runs the group on a network that you have, such as that of a chaos test. It sets the RPC type in the properties. */
+  /** Runs the group on a network that you have, such as that of a chaos test, and logs the writes. It sets the RPC type in the properties. */
   public RatisNetwork(RaftProperties properties, RaftGroup group, FaultyNetwork network) {
+    this(properties, group, network, true);
+  }
+
+  private RatisNetwork(RaftProperties properties, RaftGroup group, FaultyNetwork network, boolean logsWrites) {
     this.network = network;
+    this.logsWrites = logsWrites;
     groupId = group.getGroupId();
     network.isThreadOf = (thread, server) -> thread.getName().startsWith(server + "@" + group.getGroupId());
     RaftConfigKeys.Rpc.setType(properties, new Type());
@@ -116,16 +130,19 @@ public final class RatisNetwork implements AutoCloseable {
 
   /** Call it first in {@code applyTransaction}, to have it checked too. With another RPC type it does nothing. */
   public static void applied(BaseStateMachine machine, TransactionContext transaction) {
-    RaftServer server = machine.getServer().join();
-    if (!(server.getServerRpc() instanceof ServerRpc)) return;
-    ServerRpc rpc = (ServerRpc) server.getServerRpc();
-    // A server also starts each older group that it finds in its storage.
-    if (!rpc.carries(machine.getGroupId())) return;
     LogEntryProto entry = transaction.getLogEntry();
-    // A change of the voters is logged as its whole entry, because no message may have it.
-    for (LogEntryProto empty : rpc.listEmptyBefore(entry.getIndex()))
-      rpc.endpoint().applied(empty.getIndex(), empty.hasConfigurationEntry() ? entry(empty) : null);
-    rpc.endpoint().applied(entry.getIndex(), command(entry));
+    findRpc(machine).ifPresent(rpc -> rpc.logApplied(entry.getIndex(), command(entry)));
+  }
+
+  /** Call it in {@code notifyTermIndexUpdated}, if one voter may lead alone. Its snapshot may end with empty entries. */
+  public static void appliedEmpty(BaseStateMachine machine, long index) {
+    findRpc(machine).ifPresent(rpc -> rpc.logApplied(index, null));
+  }
+
+  private static Optional<ServerRpc> findRpc(BaseStateMachine machine) {
+    // A server also starts each older group that it finds in its storage.
+    return machine.getServer().join().getServerRpc() instanceof ServerRpc rpc && rpc.carries(machine.getGroupId())
+        ? Optional.of(rpc) : Optional.empty();
   }
 
   /** Closes a server as a loss of power would: its log loses the entries that Ratis has not flushed by now. */
@@ -193,7 +210,9 @@ public final class RatisNetwork implements AutoCloseable {
   private <R> R handle(String id, CheckedFunction<RaftServer, R, IOException> handler) throws IOException {
     RaftServer server = server(id);
     try {
-      return handler.apply(server);
+      R reply = handler.apply(server);
+      ((ServerRpc) server.getServerRpc()).logWrites();
+      return reply;
     } catch (IOException | RuntimeException error) {
       RaftServer.Division division = server.getDivision(groupId);
       if (division.getInfo().isAlive()) throw error;
@@ -204,9 +223,59 @@ public final class RatisNetwork implements AutoCloseable {
     }
   }
 
+  /**
+   * Ratis has no hook behind a flush. So this logs what has become durable before each message and each applied
+   * command. One line may then hold several writes, and the check does not see the disk between them.
+   */
+  private static final class LoggedDisk {
+    /** By index: the term of each entry that the lines show. */
+    private final TreeMap<Long, Long> terms = new TreeMap<>();
+    private RaftStorageMetadata ballot;
+    /** A snapshot has the entries before this index. */
+    private long start;
+
+    synchronized void catchUp(RaftLog log, FaultyNetwork.Endpoint endpoint) throws IOException {
+      long flushed = log.getFlushIndex();
+      List<LogEntryProto> added = new ArrayList<>();
+      long kept = flushed;
+      for (TermIndex own; kept >= start && (own = log.getTermIndex(kept)) != null && own.getTerm() != terms.getOrDefault(kept, -1L); kept--) {
+        added.addFirst(Optional.ofNullable(log.get(kept)).orElseThrow(() -> new IOException("The log has just been truncated.")));
+      }
+      // Both come after the entries, because a purge or a new term may come in between.
+      long newStart = Math.max(log.getStartIndex(), log.getSnapshotIndex() + 1);
+      RaftStorageMetadata newBallot = log.loadMetadata();
+
+      List<RaftTrace.Change> changes = new ArrayList<>();
+      if (!newBallot.equals(ballot)) changes.addAll(List.of(RaftTrace.Change.term(newBallot.getTerm()), RaftTrace.Change.vote(newBallot.getVotedFor())));
+      if (newStart > start) changes.add(RaftTrace.Change.deleteTo(newStart - 1));
+      // An earlier incarnation may have logged entries that the disk has lost.
+      if (ballot == null || terms.higherKey(kept) != null) changes.add(RaftTrace.Change.deleteFrom(kept + 1));
+      ballot = newBallot;
+      start = Math.max(start, newStart);
+      terms.headMap(start).clear();
+      terms.tailMap(kept, false).clear();
+      for (LogEntryProto entry : added) {
+        terms.put(entry.getIndex(), entry.getTerm());
+        changes.add(describe(entry));
+      }
+      if (!changes.isEmpty()) endpoint.stored(changes.toArray(RaftTrace.Change[]::new));
+    }
+
+    private static RaftTrace.Change describe(LogEntryProto entry) {
+      RaftTrace.Change change = RaftTrace.Change.entries(entry.getIndex(), entry.getTerm());
+      if (!entry.hasConfigurationEntry()) return change;
+      RaftConfigurationProto members = entry.getConfigurationEntry();
+      List<String> voters = ids(members.getPeersList());
+      return members.getOldPeersCount() > 0 ? change.withVoters(ids(members.getOldPeersList()), voters) : change.withVoters(voters);
+    }
+  }
+
   private final class ServerRpc implements RaftServerRpc, RaftServerAsynchronousProtocol {
     private final RaftServer self;
+    private final LoggedDisk disk = new LoggedDisk();
     private FaultyNetwork.Endpoint endpoint;
+    /** The last index that it has logged as applied. Only the thread of the state machine uses it. */
+    private long lastApplied = -1;
     /** Whether a leader has told it to shut down, or it has removed itself. Its configuration may still have it. */
     private volatile boolean isRemoved;
 
@@ -229,23 +298,48 @@ public final class RatisNetwork implements AutoCloseable {
       return endpoint;
     }
 
+    /** @throws IOException if the log cannot be read. The message that would follow must then be lost. */
+    void logWrites() throws IOException {
+      try {
+        if (logsWrites) disk.catchUp(self.getDivision(groupId).getRaftLog(), endpoint());
+      } catch (IllegalArgumentException | IllegalStateException closed) {
+        throw new IOException("The log of " + self.getId() + " is not open.", closed);
+      }
+    }
+
+    private <R> R call(String to, Map<String, Object> request, CheckedFunction<RaftServer, R, IOException> handler,
+        Function<R, Map<String, Object>> describe) throws IOException {
+      logWrites();
+      return endpoint().call(to, request, () -> handle(to, handler), describe::apply);
+    }
+
+    /** @param command null for an entry that has none */
+    void logApplied(long index, String command) {
+      try {
+        logWrites();
+        // A change of the voters is logged as its whole entry, because no message may have it.
+        for (LogEntryProto empty : listEmptyBefore(command == null ? index + 1 : index))
+          endpoint().applied(empty.getIndex(), empty.hasConfigurationEntry() ? entry(empty) : null);
+      } catch (IOException error) {
+        // The server is closing. The check then names the entries that no line shows.
+      }
+      if (command != null) endpoint().applied(index, command);
+      lastApplied = index;
+    }
+
     /**
      * The entries without a command that come just before this index. Ratis gives a state machine
      * no such entry. If its leader is alone, no message shows it either, and it would look like a skipped command.
      */
-    List<LogEntryProto> listEmptyBefore(long index) {
+    private List<LogEntryProto> listEmptyBefore(long index) throws IOException {
       List<LogEntryProto> entries = new ArrayList<>();
-      try {
-        RaftLog log = self.getDivision(groupId).getRaftLog();
-        // Below a received snapshot, the log may have entries that were never committed.
-        long start = Math.max(log.getStartIndex(), snapshotEnds.getOrDefault(self.getId().toString(), -1L) + 1);
-        for (long first = index; first > start; first--) {
-          LogEntryProto before = log.get(first - 1);
-          if (before == null || before.hasStateMachineLogEntry()) break;
-          entries.add(0, before);
-        }
-      } catch (IOException error) {
-        // The server is closing. The check then names the entries that no line shows.
+      RaftLog log = self.getDivision(groupId).getRaftLog();
+      // Below a received snapshot, the log may have entries that were never committed.
+      long passed = Math.max(lastApplied, snapshotEnds.getOrDefault(self.getId().toString(), -1L));
+      for (long first = index; first > Math.max(log.getStartIndex(), passed + 1); first--) {
+        LogEntryProto before = log.get(first - 1);
+        if (before == null || before.hasStateMachineLogEntry()) break;
+        entries.addFirst(before);
       }
       return entries;
     }
@@ -271,7 +365,7 @@ public final class RatisNetwork implements AutoCloseable {
           "preVote", request.getPreVote(),
           "lastLogIndex", request.hasCandidateLastEntry() ? request.getCandidateLastEntry().getIndex() : -1,
           "lastLogTerm", request.getCandidateLastEntry().getTerm());
-      RequestVoteReplyProto vote = endpoint().call(to, logged, () -> handle(to, server -> server.requestVote(request)),
+      RequestVoteReplyProto vote = call(to, logged, server -> server.requestVote(request),
           reply -> Map.of("type", "RequestVoteResponse", "term", reply.getTerm(), "voteGranted", reply.getServerReply().getSuccess()));
       if (vote.getShouldShutdown()) isRemoved = true;
       return vote;
@@ -291,7 +385,7 @@ public final class RatisNetwork implements AutoCloseable {
           "prevLogTerm", previous.getTerm(),
           "entries", request.getEntriesList().stream().map(RatisNetwork::entry).toList(),
           "leaderCommit", request.getLeaderCommit());
-      return endpoint().call(to, logged, () -> handle(to, server -> server.appendEntries(request)),
+      return call(to, logged, server -> server.appendEntries(request),
           reply -> Map.of("type", "AppendEntriesResponse", "term", reply.getTerm(), "success", reply.getServerReply().getSuccess()));
     }
 
@@ -307,7 +401,7 @@ public final class RatisNetwork implements AutoCloseable {
           "lastIncludedIndex", last.getIndex(),
           "lastIncludedTerm", last.getTerm(),
           "done", request.getSnapshotChunk().getDone());
-      return endpoint().call(to, logged, () -> handle(to, server -> server.installSnapshot(request)),
+      return call(to, logged, server -> server.installSnapshot(request),
           reply -> Map.of("type", "InstallSnapshotResponse", "term", reply.getTerm(), "success", reply.getServerReply().getSuccess(),
               "result", reply.getResult().name()));
     }
@@ -315,7 +409,7 @@ public final class RatisNetwork implements AutoCloseable {
     @Override
     public StartLeaderElectionReplyProto startLeaderElection(StartLeaderElectionRequestProto request) throws IOException {
       String to = receiver(request.getServerRequest());
-      return endpoint().call(to, Map.of("type", "TimeoutNowRequest"), () -> handle(to, server -> server.startLeaderElection(request)),
+      return call(to, Map.of("type", "TimeoutNowRequest"), server -> server.startLeaderElection(request),
           reply -> Map.of("type", "TimeoutNowResponse"));
     }
 

@@ -218,7 +218,7 @@ func (c Chaos) askRuns(p *plan) (runs []*ChaosRun) {
 			return nil
 		}
 		voters, _ := strconv.Atoi(begun[0])
-		run.Voters = slices.Clone(names[:voters])
+		run.Voters, run.Network.logsWrites = slices.Clone(names[:voters]), c.Header["stores"] != nil
 		if begun[2] != "" {
 			fmt.Fprintln(os.Stderr, begun[2])
 		}

@@ -9,6 +9,8 @@ package rafttrace
 
 import (
 	"bytes"
+	"errors"
+	"fmt"
 	"io"
 	"reflect"
 	"slices"
@@ -46,9 +48,25 @@ func NewRaft(test testing.TB, config *raft.Config, fsm raft.FSM, logs raft.LogSt
 	return started, err
 }
 
-// NewRaft is raft.NewRaft with a wrapped state machine and transport.
+// AllWrites is a header. With it, Node.NewRaft logs each write to the three stores.
+var AllWrites = Header{"stores": []string{"term", "vote", "entries", "snapshots"}}
+
+// NewRaft is raft.NewRaft with a wrapped state machine and transport. With the header AllWrites, it wraps the
+// stores too.
 func (node *Node) NewRaft(config *raft.Config, fsm raft.FSM, logs raft.LogStore, stable raft.StableStore, snapshots raft.SnapshotStore, inner raft.Transport) (*raft.Raft, error) {
 	applied := newAppliedLog(node, logs, snapshots)
+	if node.network.logsWrites {
+		node.network.names.Store(inner.LocalAddr(), string(config.LocalID))
+		ballot := &loggedBallot{StableStore: stable, node: node, transport: inner}
+		if err := logDisk(ballot, logs, snapshots); err != nil {
+			return nil, fmt.Errorf("rafttrace: the stores of %s cannot be read: %w", config.LocalID, err)
+		}
+		logs, stable = node.wrapLogs(logs), ballot
+	}
+	if node.network.isOfChaos {
+		applied.repeatSnapshotEnd()
+	}
+	snapshots = loggedSnapshots{snapshots, applied}
 	return raft.NewRaft(config, node.wrapFSM(fsm, nil, applied), logs, stable, snapshots, node.wrapTransport(inner, nil, applied))
 }
 
@@ -588,6 +606,13 @@ func (a *appliedLog) noteCommit(index uint64) {
 	}
 }
 
+// isOfSoleVoter says that a snapshot covers this server's own log. It may end with empty entries that no message has.
+func (a *appliedLog) isOfSoleVoter(index, term uint64, members raft.Configuration) bool {
+	voters, _ := splitMembers(members.Servers)
+	last := new(raft.Log)
+	return slices.Equal(voters, []string{a.node.life.server}) && a.logs.GetLog(index, last) == nil && last.Term == term
+}
+
 func (a *appliedLog) logCommitted() {
 	for a.passed < a.committed {
 		entry := a.readEmpty(a.passed + 1)
@@ -642,6 +667,210 @@ func (a *appliedLog) skipSnapshot() {
 	if newestFirst, err := a.snapshots.List(); err == nil && len(newestFirst) > 0 {
 		a.passed, a.compacted = newestFirst[0].Index, nil
 	}
+}
+
+// repeatSnapshotEnd logs the last entries of a sole voter's snapshot again. The plan drops what a server applies
+// after the step "unplug", but the test cuts the power a moment later. No message has those entries.
+func (a *appliedLog) repeatSnapshotEnd() {
+	newestFirst, err := a.snapshots.List()
+	if err != nil || len(newestFirst) == 0 || !a.isOfSoleVoter(a.passed, newestFirst[0].Term, newestFirst[0].Configuration) {
+		return
+	}
+	var entries []*raft.Log
+	for entry := new(raft.Log); a.logs.GetLog(a.passed-uint64(len(entries)), entry) == nil; entry = new(raft.Log) {
+		entries = append(entries, entry)
+	}
+	for _, entry := range slices.Backward(entries) {
+		if entry.Type == raft.LogCommand {
+			a.logCommand(entry)
+		} else {
+			a.logEmpty(entry)
+		}
+	}
+}
+
+// logDisk logs all that a server finds at its start. No other line shows a bootstrap, a write that ended while
+// the power went off, or one that the store has lost.
+func logDisk(ballot *loggedBallot, logs raft.LogStore, snapshots raft.SnapshotStore) error {
+	newestFirst, listError := snapshots.List()
+	first, firstError := logs.FirstIndex()
+	last, lastError := logs.LastIndex()
+	if err := errors.Join(listError, firstError, lastError); err != nil {
+		return err
+	}
+	changes := slices.Concat(ballot.read(keyTerm), ballot.read(keyVoteTerm), ballot.read(keyVote))
+	if len(newestFirst) > 0 {
+		changes = append(changes, describeSnapshot(newestFirst[0].Index, newestFirst[0].Term, newestFirst[0].Configuration))
+	}
+	var entries []*raft.Log
+	for index := max(first, 1); index <= last; index++ {
+		entry := new(raft.Log)
+		if err := logs.GetLog(index, entry); err == nil {
+			entries = append(entries, entry)
+		} else if !errors.Is(err, raft.ErrLogNotFound) {
+			return err
+		}
+	}
+	ballot.node.Stored(slices.Concat(changes, []Change{DeletedFrom(1)}, describeEntries(entries))...)
+	return nil
+}
+
+// describeEntries begins a new change after a gap, and after each entry that names the voters.
+func describeEntries(entries []*raft.Log) (changes []Change) {
+	var terms []uint64
+	for position, entry := range entries {
+		terms = append(terms, entry.Term)
+		members := membersOf(entry)
+		if members == nil && position+1 < len(entries) && entries[position+1].Index == entry.Index+1 {
+			continue
+		}
+		changes = append(changes, withMembers(StoredEntries(entry.Index+1-uint64(len(terms)), terms...), members))
+		terms = nil
+	}
+	return changes
+}
+
+func describeSnapshot(index, term uint64, members raft.Configuration) Change {
+	return withMembers(StoredSnapshot(index, term), members.Servers)
+}
+
+func withMembers(change Change, members []raft.Server) Change {
+	if len(members) == 0 {
+		return change
+	}
+	voters, _ := splitMembers(members)
+	return change.WithVoters(voters)
+}
+
+// The library's keys in its stable store.
+const keyTerm, keyVoteTerm, keyVote = "CurrentTerm", "LastVoteTerm", "LastVoteCand"
+
+// loggedBallot logs the term and the vote. It reads each back, because two goroutines may write a term, and
+// because a test's store may hide a failed write, after which the library would panic.
+type loggedBallot struct {
+	raft.StableStore
+	node      *Node
+	transport raft.Transport
+	mutex     sync.Mutex
+}
+
+func (b *loggedBallot) Set(key, value []byte) error {
+	return b.log(key, b.StableStore.Set(key, value))
+}
+
+func (b *loggedBallot) SetUint64(key []byte, value uint64) error {
+	return b.log(key, b.StableStore.SetUint64(key, value))
+}
+
+func (b *loggedBallot) log(key []byte, err error) error {
+	b.mutex.Lock()
+	defer b.mutex.Unlock()
+	if changes := b.read(string(key)); err == nil && changes != nil {
+		b.node.Stored(changes...)
+	}
+	return err
+}
+
+// read takes a missing value for zero, as the library does.
+func (b *loggedBallot) read(key string) []Change {
+	switch key {
+	case keyTerm:
+		term, _ := b.GetUint64([]byte(key))
+		return []Change{StoredTerm(term)}
+	case keyVoteTerm:
+		term, _ := b.GetUint64([]byte(key))
+		return []Change{StoredVoteTerm(term)}
+	case keyVote:
+		candidate, _ := b.Get([]byte(key))
+		name, _ := b.node.network.names.Load(b.transport.DecodePeer(candidate))
+		return []Change{StoredVote(name)}
+	}
+	return nil
+}
+
+type loggedLogs struct {
+	raft.LogStore
+	node *Node
+}
+
+// commitTracker is what raft.CommitTrackingLogStore adds to a log store.
+type commitTracker interface {
+	StageCommitIndex(index uint64) error
+	GetCommitIndex() (uint64, error)
+}
+
+func (node *Node) wrapLogs(inner raft.LogStore) raft.LogStore {
+	wrapped := loggedLogs{inner, node}
+	if tracker, tracksCommits := inner.(commitTracker); tracksCommits {
+		return struct {
+			loggedLogs
+			commitTracker
+		}{wrapped, tracker}
+	}
+	return wrapped
+}
+
+func (l loggedLogs) IsMonotonic() bool {
+	inner, knows := l.LogStore.(raft.MonotonicLogStore)
+	return knows && inner.IsMonotonic()
+}
+
+func (l loggedLogs) StoreLog(entry *raft.Log) error {
+	return l.node.logWrite(l.LogStore.StoreLog(entry), describeEntries([]*raft.Log{entry})...)
+}
+
+func (l loggedLogs) StoreLogs(entries []*raft.Log) error {
+	return l.node.logWrite(l.LogStore.StoreLogs(entries), describeEntries(entries)...)
+}
+
+func (l loggedLogs) DeleteRange(first, last uint64) error {
+	return l.node.logWrite(l.LogStore.DeleteRange(first, last), DeletedRange(first, last))
+}
+
+// logWrite logs a write unless it has failed, and gives its error back.
+func (node *Node) logWrite(err error, changes ...Change) error {
+	if err == nil {
+		node.Stored(changes...)
+	}
+	return err
+}
+
+type loggedSnapshots struct {
+	raft.SnapshotStore
+	applied *appliedLog
+}
+
+func (s loggedSnapshots) Create(version raft.SnapshotVersion, index, term uint64, members raft.Configuration, membersIndex uint64, transport raft.Transport) (raft.SnapshotSink, error) {
+	sink, err := s.SnapshotStore.Create(version, index, term, members, membersIndex, transport)
+	node := s.applied.node
+	if s.applied.isOfSoleVoter(index, term, members) {
+		s.applied.noteCommit(index)
+	}
+	if err != nil || !node.network.logsWrites {
+		return sink, err
+	}
+	return &loggedSink{SnapshotSink: sink, node: node, change: describeSnapshot(index, term, members)}, nil
+}
+
+type loggedSink struct {
+	raft.SnapshotSink
+	node   *Node
+	change Change
+	// Both the state machine and the library may end a sink. Only the first call counts.
+	hasEnded bool
+}
+
+func (s *loggedSink) Close() error {
+	if s.hasEnded {
+		return s.SnapshotSink.Close()
+	}
+	s.hasEnded = true
+	return s.node.logWrite(s.SnapshotSink.Close(), s.change)
+}
+
+func (s *loggedSink) Cancel() error {
+	s.hasEnded = true
+	return s.SnapshotSink.Cancel()
 }
 
 // The rest of this file works out the clusters of a test that calls NewRaft.

@@ -45,6 +45,10 @@ type Network struct {
 	recording *recording
 	isOfChaos bool
 	queued    int32 // requests that wait for their line
+	// Whether the header has "stores". A library's wrapper then logs the writes.
+	logsWrites bool
+	// By an address: the name of its server, for a library that stores addresses.
+	names sync.Map
 
 	mutex   sync.Mutex
 	nodes   map[string]*Node
@@ -111,6 +115,9 @@ func CheckedNetwork(test NetworkTest, servers []string, more ...Header) *Network
 	trace, err := OpenWire(file.Name(), servers, "", more...)
 	must(err)
 	network := NewNetwork(trace)
+	for _, header := range more {
+		network.logsWrites = network.logsWrites || header["stores"] != nil
+	}
 	test.Cleanup(func() {
 		must(network.Close())
 		Check(test, file.Name())

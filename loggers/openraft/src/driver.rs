@@ -15,7 +15,7 @@ use tokio::time::sleep;
 
 type Raft<C, M> = openraft::Raft<C, StateMachine<C, M>>;
 
-/// All the offers of a chaos test that [`Driver::take`] can take.
+/// The offers of a chaos test that [`Driver::take`] can take. Add "alone" if you initialize with `run.voters`.
 pub const OFFERS: &[&str] = &["compact", "read", "inspect", "members", "transfer", "unplug"];
 
 /// The servers of one run. It takes each step but `Start`, because only the test can make a server.
@@ -73,13 +73,14 @@ impl<C: Supported<MembershipEdit: From<ChangeMembers<C::NodeId, C::Node>>>, M: R
                     match raft.client_write(command).await {
                         Ok(_) => run.answered(&text),
                         Err(RaftError::APIError(ClientWriteError::ForwardToLeader(_))) => run.refused(&text),
-                        Err(_) => {}
+                        Err(_) => run.unknown(&text),
                     }
                 })
             }
             Step::Read(id, read) => self.spawn(&id, |raft| async move {
-                if raft.ensure_linearizable(ReadPolicy::ReadIndex).await.is_ok() {
-                    answer_with_state(&run, &read, &raft, list_commands).await
+                match raft.ensure_linearizable(ReadPolicy::ReadIndex).await {
+                    Ok(_) => answer_with_state(&run, &read, &raft, list_commands).await,
+                    Err(_) => run.unknown(&read),
                 }
             }),
             Step::Inspect(id, inspection) => {
@@ -118,8 +119,15 @@ impl<C: Supported<MembershipEdit: From<ChangeMembers<C::NodeId, C::Node>>>, M: R
         node.finish_flushes().await
     }
 
+    /// Each error leaves the result unknown, because it may come between the two entries of a change.
     fn change_members(&self, id: &C::NodeId, change: ChangeMembers<C::NodeId, C::Node>) {
-        self.spawn(id, |raft| async move { drop(raft.change_membership(change, false).await) })
+        let (run, request) = (self.run.clone(), self.run.command());
+        self.spawn(id, |raft| async move {
+            match raft.change_membership(change, false).await {
+                Ok(_) => run.answered(&request),
+                Err(_) => run.unknown(&request),
+            }
+        })
     }
 
     fn spawn<Task: Future<Output = ()> + Send + 'static>(&self, id: &C::NodeId, task: impl FnOnce(Raft<C, M>) -> Task) {
@@ -133,7 +141,8 @@ async fn answer_with_state<C: Supported, M: RaftStateMachine<C>>(
     raft: &Raft<C, M>,
     list_commands: fn(&M) -> Vec<String>,
 ) {
-    if let Ok(state) = raft.with_state_machine(move |machine| Box::pin(ready(list_commands(&machine.inner)))).await {
-        run.answered_with(id, state)
+    match raft.with_state_machine(move |machine| Box::pin(ready(list_commands(&machine.inner)))).await {
+        Ok(state) => run.answered_with(id, state),
+        Err(_) => run.unknown(id),
     }
 }

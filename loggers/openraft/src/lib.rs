@@ -8,10 +8,12 @@ mod messages;
 mod network;
 mod state_machine;
 mod transport;
+mod writes;
 
 pub use driver::{Driver, OFFERS};
 pub use log_store::{LogReader, LogStore};
 pub use messages::{NumberedLeader, Supported};
 pub use network::{Network, Node};
-pub use state_machine::StateMachine;
+pub use state_machine::{SnapshotBuilder, StateMachine};
 pub use transport::{Client, Transport};
+pub use writes::all_writes;

@@ -1,12 +1,13 @@
-//! Lets the writes of the user's log fail or be slow, as a chaos test plans it.
+//! Lets the writes of the user's log fail or be slow, as a chaos test plans it, and logs them.
 //!
-//! openraft goes on while an append is being flushed. So a slow append waits here, where readers see it, and reaches
+//! openraft goes on while an append is being flushed. So each append waits here, where readers see it, and reaches
 //! the user's store only when it is due. A loss of power then needs no help from that store.
 
 use crate::messages::Supported;
 use crate::network::Node;
 use openraft::storage::{IOFlushed, LogState, RaftLogReader, RaftLogStorage};
-use openraft::type_config::alias::LogIdOf;
+use openraft::type_config::{TypeConfigExt, alias::LogIdOf};
+use raft_trace::Stored;
 use std::fmt::Debug;
 use std::future::Future;
 use std::io::{Error, Result};
@@ -100,35 +101,41 @@ impl<C: Supported, L: RaftLogStorage<C>> RaftLogStorage<C> for LogStore<C, L> {
     where
         I: IntoIterator<Item = C::Entry, IntoIter: Send> + Send,
     {
-        let waits = self.node.announce_write()?;
-        if waits == 0 && !self.node.is_flushing() {
-            self.node.wait_for_disk(0).await?;
+        if self.node.shared.chaos.is_none() {
             return self.disk.lock().await.store.append(entries, done).await;
         }
+        let waits = self.node.announce_write()?;
         let entries: Vec<C::Entry> = entries.into_iter().collect();
-        let (count, disk) = (entries.len(), self.disk.clone());
-        disk.lock().await.unflushed.extend(entries);
+        let (node, disk) = (self.node.clone(), self.disk.clone());
+        disk.lock().await.unflushed.extend(entries.iter().cloned());
         self.node.flush_later(waits, async move {
+            let (signal, flushed) = C::oneshot();
             let mut disk = disk.lock().await;
-            let entries: Vec<C::Entry> = disk.unflushed.drain(..count).collect();
-            disk.store.append(entries, done).await
+            disk.unflushed.drain(..entries.len());
+            disk.store.append(entries.clone(), IOFlushed::signal(signal)).await?;
+            drop(disk);
+            let result = flushed.await.unwrap_or_else(|_| Err(Error::other("the log has dropped a flush's callback")));
+            done.io_completed(result.inspect(|()| node.log_entries(&entries)));
+            Ok(())
         });
         Ok(())
     }
 
     async fn save_vote(&mut self, vote: &C::Vote) -> Result<()> {
         self.node.wait_in_turn().await?;
-        self.disk.lock().await.store.save_vote(vote).await
+        self.disk.lock().await.store.save_vote(vote).await.inspect(|()| self.node.log_vote(vote))
     }
 
     async fn truncate_after(&mut self, last: Option<LogIdOf<C>>) -> Result<()> {
         self.node.wait_in_turn().await?;
-        self.disk.lock().await.store.truncate_after(last).await
+        let deleted = [Stored::DeletedFrom(last.as_ref().map_or(1, |id| id.index + 1))];
+        self.disk.lock().await.store.truncate_after(last).await.inspect(|()| self.node.log_write(&deleted))
     }
 
     async fn purge(&mut self, last: LogIdOf<C>) -> Result<()> {
         self.node.wait_in_turn().await?;
-        self.disk.lock().await.store.purge(last).await
+        let deleted = [Stored::DeletedTo(last.index)];
+        self.disk.lock().await.store.purge(last).await.inspect(|()| self.node.log_write(&deleted))
     }
 
     /// A leader may commit before its own flush. The store must not get that index before the entries.

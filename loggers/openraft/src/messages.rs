@@ -141,18 +141,21 @@ impl<C: Supported> Cluster<C> {
     }
 
     fn make_body(&self, vote: &C::Vote, content: Content) -> Body {
-        let term = C::LeaderId::to_term(&vote.leader_id().to_committed(), &self.servers);
-        Body { term, content, is_pre_vote: false, changes: vec![], snapshot_voters: None }
+        Body { term: self.find_term(vote), content, is_pre_vote: false, changes: vec![], snapshot_voters: None }
+    }
+
+    pub fn find_term(&self, vote: &C::Vote) -> u64 {
+        C::LeaderId::to_term(&vote.leader_id().to_committed(), &self.servers)
     }
 
     /// The index and the term of an entry.
-    fn locate(&self, entry: Option<&LogIdOf<C>>) -> (u64, u64) {
+    pub fn locate(&self, entry: Option<&LogIdOf<C>>) -> (u64, u64) {
         entry
             .filter(|id| id.index > 0)
             .map_or((0, 0), |id| (id.index, C::LeaderId::to_term(&id.leader_id, &self.servers)))
     }
 }
 
-fn name_sets(sets: &[BTreeSet<impl ToString>]) -> Vec<Vec<String>> {
+pub(crate) fn name_sets(sets: &[BTreeSet<impl ToString>]) -> Vec<Vec<String>> {
     sets.iter().map(|set| set.iter().map(ToString::to_string).collect()).collect()
 }

@@ -1,7 +1,7 @@
 //! The network of one test: its trace, its servers and its verdict.
 
 use crate::messages::{Cluster, Supported};
-use raft_trace::{Faults, WireTrace, chaos::ChaosRun};
+use raft_trace::{Faults, Stored, WireTrace, chaos::ChaosRun};
 use std::collections::BTreeSet;
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock};
@@ -65,7 +65,7 @@ impl<C: Supported> Network<C> {
     /// The network of one run of a chaos test. The run chooses the faults, and the test makes the check.
     pub fn for_chaos(run: &ChaosRun<C::NodeId>, election_timeout: Duration) -> Self {
         let servers: BTreeSet<C::NodeId> = run.servers.iter().cloned().collect();
-        let cluster = describe_cluster(servers.clone(), run.changes_voters.then_some(servers));
+        let cluster = describe_cluster(servers, run.changes_voters.then(|| run.voters.iter().cloned().collect()));
         let shared = share(cluster, run.trace.clone(), Some((run.clone(), election_timeout / 10)));
         Network { shared, path: PathBuf::new(), allowed: Vec::new() }
     }
@@ -195,6 +195,14 @@ impl<C: Supported> Node<C> {
         let state = self.shared.lock();
         let is_running = state.is_running[self.server] && state.incarnations[self.server] == self.incarnation;
         is_running && self.shared.note_error(write(&self.shared.trace, &self.shared.names[self.server])) != Some(false)
+    }
+
+    /// Logs a write of a chaos test, also while the server stops.
+    pub(crate) fn log_write(&self, changes: &[Stored]) {
+        let (shared, state) = (&self.shared, self.shared.lock());
+        if shared.chaos.is_some() && !changes.is_empty() && state.incarnations[self.server] == self.incarnation {
+            shared.note_error(shared.trace.stored(&shared.names[self.server], changes));
+        }
     }
 }
 

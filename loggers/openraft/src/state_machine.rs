@@ -1,9 +1,9 @@
-//! Logs the commands that reach the user's state machine.
+//! Logs the commands that reach the user's state machine, and its snapshots.
 
 use crate::messages::Supported;
 use crate::network::Node;
 use futures_util::{Stream, TryStreamExt};
-use openraft::storage::{EntryResponder, RaftStateMachine};
+use openraft::storage::{EntryResponder, RaftSnapshotBuilder, RaftStateMachine};
 use openraft::type_config::alias::{LogIdOf, SnapshotMetaOf, SnapshotOf, StoredMembershipOf};
 use std::io::Result;
 
@@ -11,6 +11,12 @@ use std::io::Result;
 pub struct StateMachine<C: Supported, M> {
     node: Node<C>,
     pub(crate) inner: M,
+}
+
+/// The snapshot builder of a [`StateMachine`].
+pub struct SnapshotBuilder<C: Supported, B> {
+    node: Node<C>,
+    inner: B,
 }
 
 impl<C: Supported> Node<C> {
@@ -22,7 +28,7 @@ impl<C: Supported> Node<C> {
 
 impl<C: Supported, M: RaftStateMachine<C>> RaftStateMachine<C> for StateMachine<C, M> {
     type SnapshotData = M::SnapshotData;
-    type SnapshotBuilder = M::SnapshotBuilder;
+    type SnapshotBuilder = SnapshotBuilder<C, M::SnapshotBuilder>;
 
     async fn apply<S: Stream<Item = Result<EntryResponder<C>>> + Unpin + Send>(&mut self, entries: S) -> Result<()> {
         let node = &self.node;
@@ -41,20 +47,29 @@ impl<C: Supported, M: RaftStateMachine<C>> RaftStateMachine<C> for StateMachine<
         self.inner.applied_state().await
     }
 
-    async fn try_create_snapshot_builder(&mut self, force: bool) -> Option<M::SnapshotBuilder> {
-        self.inner.try_create_snapshot_builder(force).await
+    async fn try_create_snapshot_builder(&mut self, force: bool) -> Option<Self::SnapshotBuilder> {
+        let inner = self.inner.try_create_snapshot_builder(force).await?;
+        Some(SnapshotBuilder { node: self.node.clone(), inner })
     }
 
-    async fn get_snapshot_builder(&mut self) -> M::SnapshotBuilder {
-        self.inner.get_snapshot_builder().await
+    async fn get_snapshot_builder(&mut self) -> Self::SnapshotBuilder {
+        SnapshotBuilder { node: self.node.clone(), inner: self.inner.get_snapshot_builder().await }
     }
 
     async fn install_snapshot(&mut self, meta: &SnapshotMetaOf<C>, data: M::SnapshotData) -> Result<()> {
         self.node.wait_for_disk(self.node.announce_write()?).await?;
-        self.inner.install_snapshot(meta, data).await
+        self.inner.install_snapshot(meta, data).await.inspect(|()| self.node.log_snapshot(meta))
     }
 
     async fn get_current_snapshot(&mut self) -> Result<Option<SnapshotOf<C, M::SnapshotData>>> {
         self.inner.get_current_snapshot().await
+    }
+}
+
+impl<C: Supported, B: RaftSnapshotBuilder<C>> RaftSnapshotBuilder<C> for SnapshotBuilder<C, B> {
+    type SnapshotData = B::SnapshotData;
+
+    async fn build_snapshot(&mut self) -> Result<SnapshotOf<C, B::SnapshotData>> {
+        self.inner.build_snapshot().await.inspect(|snapshot| self.node.log_snapshot(&snapshot.meta))
     }
 }

@@ -8,15 +8,25 @@ import { newFolder, run } from "../wire/folder.ts";
 import { applyDiff } from "../wire/manual.ts";
 
 /** Two of the libraries have known bugs, so their runs may be red. */
-const VERDICT = /(PASSED|UNCERTIFIED|FAILED): .*events, from messages/;
+const VERDICT = /(PASSED|UNCERTIFIED|FAILED)(, as expected)?: .*events,\s+from\s+messages/s;
 
-test("hashicorp/raft gets a verdict, or panics after a failed write", () => {
+test("hashicorp/raft gets a verdict, and a store that drops each vote is red without a crash", () => {
   const { folder, execute } = createProject();
   execute("go mod init app");
   cpSync(join(import.meta.dirname, "hashicorp"), folder, { recursive: true });
   for (const command of readBlock("loggers/go.md", "sh")) execute(command);
-  const { output } = run("go test -v -vet=off", folder, { LOCKSTEP_SEEDS: "1-3" });
-  expect(output).toMatch(output.includes("panic: ") ? /panic: .*log not found/ : VERDICT);
+  // The seed 4 has a sole voter, and the seed 6 a cluster that grows from one.
+  const play = (seeds: string) =>
+    run("go test -v -vet=off", folder, { LOCKSTEP_SEEDS: seeds, LOCKSTEP_SHRINK: "0" }).output;
+  const output = play("3-6");
+  expect(output).toMatch(VERDICT);
+  expect(output).not.toMatch(/did not see: writes|unseenEmptyEntry/);
+
+  const disk = readFileSync(join(folder, "disk_test.go"), "utf8");
+  const write = "s.values[string(key)] = string(value)";
+  const planted = `if string(key) != "LastVoteCand" { ${write} }`;
+  writeFileSync(join(folder, "disk_test.go"), disk.replace(write, planted));
+  expect(play("1")).toContain("VoteIsStored");
 });
 
 test("openraft passes, and an error in one of its tasks is red", () => {
@@ -31,7 +41,7 @@ test("openraft passes, and an error in one of its tasks is red", () => {
   // In about one run of 300, openraft 0.10.2 drops its committed entries for a snapshot, and panics.
   for (const name of ["chaos::chaos", "network::chaos"])
     expect(run(`cargo test --lib ${name}`, folder, { LOCKSTEP_SEEDS: "1-12" }).output).toMatch(
-      /PASSED: 12 traces.*test result: ok|committed log should never be truncated/s,
+      /: 12 traces.*test result: ok|committed log should never be truncated/s,
     );
 
   // The second error ends openraft's core without a panic.
@@ -39,15 +49,20 @@ test("openraft passes, and an error in one of its tasks is red", () => {
   for (const crash of ['panic!("planted")', 'return Err(std::io::Error::other("planted"))']) {
     const planted = `if id.index > 0 { ${crash} }\n$&`;
     writeFileSync(join(folder, "src/store.rs"), store.replace("store.purged = Some(id);", planted));
-    const { output } = run("cargo test --lib chaos::chaos", folder, { LOCKSTEP_SEEDS: "1-12" });
+    const { output } = run("cargo test --lib chaos::chaos", folder, {
+      LOCKSTEP_SEEDS: "1-12",
+      LOCKSTEP_SHRINK: "0",
+    });
     expect(output).toMatch(/The chaos test failed.*planted.*had an error \(NoError\)/s);
   }
 });
 
 test("Ratis gets a verdict", async () => {
   const [classes, folder] = [await buildRatis(newFolder()), newFolder()];
-  const env = { CLASSPATH: classes, LOCKSTEP_SEEDS: "1-3" };
+  const env = { CLASSPATH: classes, LOCKSTEP_SEEDS: "1-3", LOCKSTEP_SHRINK: "0" };
   // The log of Ratis would fill the buffer for the output.
   const command = "java -Dorg.slf4j.simpleLogger.defaultLogLevel=off RatisChaos";
-  expect(run(command, folder, env).output).toMatch(VERDICT);
+  const { output } = run(command, folder, env);
+  expect(output).toMatch(VERDICT);
+  expect(output).not.toContain("did not see: writes");
 });

@@ -18,7 +18,12 @@ async fn play(run: ChaosRun<u64>) {
                 if id == 0 { router.get(id).initialize(members).await.ok(); } // It fails after the first start.
             }
             Step::Stop(id) => { network.stop(id); router.get(id).shutdown().await.unwrap() }
-            Step::Propose(id, command) => { let raft = router.get(id); tokio::spawn(async move { raft.client_write(command).await }); }
+            Step::Propose(id, command) => {
+                let (raft, run) = (router.get(id), run.clone());
+                tokio::spawn(async move {
+                    if raft.client_write(command.clone()).await.is_ok() { run.answered(&command) } else { run.unknown(&command) }
+                });
+            }
             _ => tokio::time::sleep(timeout / 10).await,
         }
     }
@@ -27,5 +32,5 @@ async fn play(run: ChaosRun<u64>) {
 #[test]
 fn chaos() {
     let runtime = || tokio::runtime::Builder::new_current_thread().enable_time().start_paused(true).build().unwrap();
-    ChaosTest::new(Links::Unordered, [0, 1, 2, 3, 4]).test(|run| runtime().block_on(play(run)));
+    ChaosTest::new(Links::Unordered, [0, 1, 2, 3, 4]).virtual_time().test(|run| runtime().block_on(play(run)));
 }

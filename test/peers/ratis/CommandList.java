@@ -66,6 +66,12 @@ final class CommandList extends BaseStateMachine {
     return CompletableFuture.completedFuture(Message.EMPTY);
   }
 
+  @Override
+  public synchronized void notifyTermIndexUpdated(long term, long index) {
+    RatisNetwork.appliedEmpty(this, index);
+    super.notifyTermIndexUpdated(term, index);
+  }
+
   /** Answers with one command a line. */
   @Override
   public synchronized CompletableFuture<Message> query(Message request) {

@@ -47,32 +47,44 @@ public final class RatisChaos {
     return properties;
   }
 
-  /** Gives a server the request of a step, and reports the reply. */
-  static CompletableFuture<?> ask(RaftChaos.Run run, RaftServer server, RaftGroup group, RaftChaos.Step step) throws IOException {
+  /** Gives a server the request of a step, and reports how it has ended. */
+  static void ask(RaftChaos.Run run, RaftServer server, RaftGroupId id, RaftChaos.Step step) {
+    CompletableFuture<RaftClientReply> result;
+    try {
+      result = submit(server, id, step);
+    } catch (IOException error) {
+      result = CompletableFuture.failedFuture(error);
+    }
+    if (step.command.isEmpty()) return;
+    boolean hasState = step.kind.equals("read") || step.kind.equals("inspect");
+    result.whenComplete((reply, error) -> {
+      if (error != null) run.unknown(step.command);
+      else if (reply.isSuccess() && hasState) run.answered(step.command, reply.getMessage().getContent().toStringUtf8().lines().toList());
+      else if (reply.isSuccess()) run.answered(step.command);
+      // A NotLeaderException says less: a leader that steps down gives it for entries that may still commit.
+      else if (reply.getLeaderNotReadyException() != null || reply.getLeaderSteppingDownException() != null) run.refused(step.command);
+      else run.unknown(step.command);
+    });
+  }
+
+  static CompletableFuture<RaftClientReply> submit(RaftServer server, RaftGroupId id, RaftChaos.Step step) throws IOException {
     ClientId client = ClientId.randomId();
-    RaftGroupId id = group.getGroupId();
     var request = RaftClientRequest.newBuilder().setClientId(client).setServerId(server.getId()).setGroupId(id)
         .setMessage(Message.valueOf(step.command));
     switch (step.kind) {
       case "propose":
-        return server.submitClientRequestAsync(request.setType(RaftClientRequest.writeRequestType()).build()).thenAccept(reply -> {
-          if (reply.isSuccess()) run.answered(step.command);
-          // A NotLeaderException says less: a leader that steps down gives it for entries that may still commit.
-          if (reply.getLeaderNotReadyException() != null || reply.getLeaderSteppingDownException() != null) run.refused(step.command);
-        });
+        return server.submitClientRequestAsync(request.setType(RaftClientRequest.writeRequestType()).build());
       case "read":
+        return server.submitClientRequestAsync(request.setType(RaftClientRequest.readRequestType()).build());
       case "inspect":
-        request.setType(step.kind.equals("read") ? RaftClientRequest.readRequestType() : RaftClientRequest.staleReadRequestType(0));
-        return server.submitClientRequestAsync(request.build()).thenAccept(reply -> {
-          if (reply.isSuccess()) run.answered(step.command, reply.getMessage().getContent().toStringUtf8().lines().collect(Collectors.toList()));
-        });
+        return server.submitClientRequestAsync(request.setType(RaftClientRequest.staleReadRequestType(0)).build());
       case "compact":
         return server.snapshotManagementAsync(SnapshotManagementRequest.newCreate(client, server.getId(), id, 0, REQUEST_TIMEOUT_MS, 1));
       case "transfer":
         return server.transferLeadershipAsync(
             new TransferLeadershipRequest(client, server.getId(), id, 0, RaftPeerId.valueOf(step.member), REQUEST_TIMEOUT_MS));
       default:
-        var peer = group.getPeer(RaftPeerId.valueOf(step.member));
+        var peer = RaftPeer.newBuilder().setId(step.member).build();
         var voters = new ArrayList<>(server.getDivision(id).getRaftConf().getCurrentPeers());
         voters.remove(peer);
         if (step.kind.equals("add")) voters.add(peer);
@@ -81,9 +93,9 @@ public final class RatisChaos {
   }
 
   static void test(Path storage, String... arguments) throws Exception {
-var chaos = new RaftChaos(RaftChaos.Links.UNORDERED, 300).together(3).check(arguments);
-chaos.offers("read", "inspect", "compact", "members", "transfer", "unplug").test(run -> {
-  var peers = run.servers.stream().map(id -> RaftPeer.newBuilder().setId(id).build());
+var chaos = new RaftChaos(RaftChaos.Links.UNORDERED, 300).together(3).header(RatisNetwork.HEADER).check(arguments);
+chaos.offers("read", "inspect", "compact", "members", "transfer", "unplug", "alone").test(run -> {
+  var peers = run.voters.stream().map(id -> RaftPeer.newBuilder().setId(id).build());
   var group = RaftGroup.valueOf(RaftGroupId.randomId(), peers.collect(Collectors.toList()));
   var properties = createProperties();
   var folder = Files.createTempDirectory(storage, "run");
@@ -94,13 +106,14 @@ chaos.offers("read", "inspect", "compact", "members", "transfer", "unplug").test
       if (step.kind.equals("start")) {
         var own = new RaftProperties(properties);
         RaftServerConfigKeys.setStorageDir(own, List.of(folder.resolve(step.server).toFile()));
-        servers.put(step.server, RaftServer.newBuilder().setServerId(RaftPeerId.valueOf(step.server)).setGroup(group)
+        var first = run.voters.contains(step.server) ? group : RaftGroup.valueOf(group.getGroupId());
+        servers.put(step.server, RaftServer.newBuilder().setServerId(RaftPeerId.valueOf(step.server)).setGroup(first)
             .setOption(StartupOption.RECOVER).setProperties(own).setStateMachine(new CommandList(run)).build());
         servers.get(step.server).start();
       } else if (step.kind.equals("stop")) server.close();
       else if (step.kind.equals("unplug")) network.unplug(server);
       else if (step.kind.equals("wait")) Thread.sleep(30);
-      else CLIENTS.submit(() -> ask(run, server, group, step));
+      else CLIENTS.submit(() -> ask(run, server, group.getGroupId(), step));
     }
   }
 });

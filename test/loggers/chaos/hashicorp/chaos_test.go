@@ -2,17 +2,27 @@ package example
 
 import (
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"lockstep-raft.test/hashicorp/rafttrace"
 )
 
-var offers = []string{"compact", "members", "read", "inspect", "transfer", "unplug"}
+var offers = []string{"compact", "members", "read", "inspect", "transfer", "unplug", "alone"}
+var known = []string{"--expect", "known.txt"}
 
 func TestChaos(t *testing.T) {
-	chaos := rafttrace.Chaos{Links: rafttrace.Unordered, ElectionTimeout: timeout, Together: 4, Offers: offers}
+	synctest.Test(t, func(t *testing.T) {
+		// The last goroutines must end.
+		defer time.Sleep(time.Minute)
+		testChaos(t)
+	})
+}
+
+func testChaos(t *testing.T) {
+	chaos := rafttrace.Chaos{Links: rafttrace.Unordered, ElectionTimeout: timeout, Virtual: true, Offers: offers, Header: rafttrace.AllWrites, Check: known}
 	chaos.Test(t, func(run *rafttrace.ChaosRun) {
-		cluster := newCluster(t, run.Servers)
+		cluster := newCluster(t, run.Servers, run.Voters)
 		for step := run.Next(); step != nil; step = run.Next() {
 			switch name, server := step.Server, cluster.servers[step.Server]; step.Kind {
 			case "start":
@@ -21,13 +31,13 @@ func TestChaos(t *testing.T) {
 				run.Network.Stop(name)
 				run.Report(cluster.stop(name, step.Kind == "unplug"))
 			case "propose":
-				go server.propose(step.Command, run.Answered, run.Refused)
+				go server.propose(step.Command, run)
 			case "read":
-				go server.read(step.Command, run.Answered)
+				go server.read(step.Command, run)
 			case "inspect":
 				run.Answered(step.Command, server.machine.list())
 			case "compact", "add", "remove", "transfer":
-				go server.administer(step.Kind, step.Member)
+				go server.administer(step.Kind, step.Member, step.Command, run)
 			case "wait":
 				time.Sleep(timeout / 10)
 			}

@@ -24,14 +24,17 @@ type cluster struct {
 	transports map[string]*raft.InmemTransport
 }
 
-func newCluster(t *testing.T, names []string) *cluster {
+// newCluster bootstraps only the first voters. The other servers wait until they are added.
+func newCluster(t *testing.T, names, voters []string) *cluster {
 	c := &cluster{t, map[string]*server{}, map[string]*disk{}, map[string]*raft.InmemTransport{}}
 	var members raft.Configuration
-	for _, name := range names {
+	for _, name := range voters {
 		members.Servers = append(members.Servers, raft.Server{ID: raft.ServerID(name), Address: raft.ServerAddress(name)})
 	}
 	for _, name := range names {
 		c.disks[name] = newDisk()
+	}
+	for _, name := range voters {
 		store := store{c.disks[name], func(bool) error { return nil }}
 		if err := raft.BootstrapCluster(configOf(name), store, store, store, c.connect(name), members); err != nil {
 			t.Fatal(err)
@@ -89,37 +92,51 @@ type server struct {
 	readyTerm atomic.Uint64
 }
 
-func (s *server) propose(command string, answer func(string, ...[]string), refuse func(string)) {
-	switch s.Apply([]byte(command), timeout).Error() {
+// client hears how each request has ended.
+type client interface {
+	Answered(id string, state ...[]string)
+	Refused(id string)
+	Unknown(id string)
+}
+
+func report(id string, err error, to client) {
+	switch err {
 	case nil:
-		answer(command)
+		to.Answered(id)
 	case raft.ErrNotLeader, raft.ErrEnqueueTimeout, raft.ErrLeadershipTransferInProgress:
-		// Only these come before the command is in the log. After ErrLeadershipLost, it may still run.
-		refuse(command)
+		// Only these come before the entry is in the log. After ErrLeadershipLost, it may still run.
+		to.Refused(id)
+	default:
+		to.Unknown(id)
 	}
+}
+
+func (s *server) propose(command string, to client) {
+	report(command, s.Apply([]byte(command), timeout).Error(), to)
 }
 
 // read writes one barrier in each term. Later reads of that term only confirm the leader.
-func (s *server) read(id string, answer func(string, ...[]string)) {
+func (s *server) read(id string, to client) {
 	term := s.CurrentTerm()
-	if s.readyTerm.Load() != term && s.Barrier(timeout).Error() != nil {
-		return
+	if s.readyTerm.Load() == term || s.Barrier(timeout).Error() == nil {
+		s.readyTerm.Store(term)
+		if s.VerifyLeader().Error() == nil && s.CurrentTerm() == term {
+			to.Answered(id, s.machine.list())
+			return
+		}
 	}
-	s.readyTerm.Store(term)
-	if s.VerifyLeader().Error() == nil && s.CurrentTerm() == term {
-		answer(id, s.machine.list())
-	}
+	to.Unknown(id)
 }
 
-// administer ignores the result, because the server may reject each of these.
-func (s *server) administer(kind, member string) {
+// administer reports only a change of the members. The server may reject the other requests.
+func (s *server) administer(kind, member, request string, to client) {
 	switch id, address := raft.ServerID(member), raft.ServerAddress(member); kind {
 	case "compact":
 		s.Snapshot()
 	case "add":
-		s.AddVoter(id, address, 0, timeout)
+		report(request, s.AddVoter(id, address, 0, timeout).Error(), to)
 	case "remove":
-		s.RemoveServer(id, 0, timeout)
+		report(request, s.RemoveServer(id, 0, timeout).Error(), to)
 	case "transfer":
 		s.LeadershipTransferToServer(id, address)
 	}
