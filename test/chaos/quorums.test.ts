@@ -72,3 +72,19 @@ test("the members are those of the newest leader's log, also if it sends that fr
   const members = listMembers(createCluster(3, {}, requests)).map(({ name }) => name);
   expect(members).toEqual(["n1", "n2", "n3", "n4"]);
 });
+
+test("a change that the newest leader has replaced does not count, although its end is not known", () => {
+  const requests = [
+    { term: 1, entries: [change(1, { voters: ["n1", "n2", "n3", "n4"] }), { term: 1 }] },
+    {
+      term: 2,
+      prevLogIndex: 1,
+      prevLogTerm: 1,
+      entries: [change(2, { voters: ["n1", "n2", "n3"] })],
+    },
+    { term: 3, prevLogIndex: 9, prevLogTerm: 3, entries: [{ term: 3 }] },
+    { term: 3, prevLogIndex: 1, prevLogTerm: 1, entries: [{ term: 1 }] },
+  ];
+  const members = listMembers(createCluster(3, {}, requests)).map(({ name }) => name);
+  expect(members).toEqual(["n1", "n2", "n3", "n4"]);
+});

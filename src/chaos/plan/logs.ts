@@ -25,6 +25,8 @@ export class Logs {
   showsCommit = false;
   readonly #entries = new Map<string, SentEntry>();
   readonly #configurations: (SentEntry & Configuration)[] = [];
+  /** Those that the last leader to show it does not have. */
+  readonly #replaced = new Set<SentEntry>();
   /** The last entry that the newest leader has named, and that leader's term. */
   #end: SentEntry | undefined;
   #term = 0;
@@ -54,6 +56,8 @@ export class Logs {
 
     this.everCommitted = Math.max(this.everCommitted, commit);
     if (leaderTerm < this.#term) return;
+    this.#compare(before, indexTerm);
+    for (const [offset, { term }] of entries.entries()) this.#compare(before + 1 + offset, term);
     const isNewLeader = leaderTerm > this.#term;
     if (last !== undefined && (isNewLeader || last.index > this.lastIndex)) this.#end = last;
     this.commit = isNewLeader ? commit : Math.max(this.commit, commit);
@@ -90,9 +94,18 @@ export class Logs {
     // No request has shown what comes before. The newest configuration there is the likeliest.
     const { index: first = Infinity, term = Infinity } = known.at(-1) ?? {};
     const earlier = this.#configurations.filter(
-      (it) => it.index < first && it.index <= upTo && it.term <= term,
+      (it) => it.index < first && it.index <= upTo && it.term <= term && !this.#replaced.has(it),
     );
     return earlier.sort((one, other) => one.term - other.term || one.index - other.index).at(-1);
+  }
+
+  /** Takes one entry of the newest leader. The terms of a log never fall, so it speaks of others too. */
+  #compare(index: number, term: number): void {
+    for (const it of this.#configurations) {
+      if (index >= it.index && term === it.term) this.#replaced.delete(it);
+      else if (index === it.index || (index > it.index ? term < it.term : term > it.term))
+        this.#replaced.add(it);
+    }
   }
 
   /** The log of the newest leader from its end, as far as requests have shown it. */
