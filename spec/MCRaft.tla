@@ -7,6 +7,10 @@
 (*                                                                         *)
 (* That tries every order of steps of Spec, with two servers and one term. *)
 (* It grows fast with more.  To test an edit, use MCFirst.                 *)
+(*                                                                         *)
+(* LeaderCompleteness and OnlyOwnTermIsCounted cannot fail without a       *)
+(* leader of a second term.  So MCRaft.cfg leaves them out.  MCFirst       *)
+(* checks both.                                                            *)
 (***************************************************************************)
 EXTENDS RaftProperties, TLC
 

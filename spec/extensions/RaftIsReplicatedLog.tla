@@ -13,9 +13,9 @@
 (* is the whole of Raft's safety: State Machine Safety (Figure 3) and the  *)
 (* durability of what is committed, in one formula.                        *)
 (*                                                                         *)
-(* It holds of Raft.tla (models/MCReplicatedLog) and of RaftReduced        *)
-(* (models/MCReducedReplicatedLog), where a server applies in the step in  *)
-(* which it learns what is committed.                                      *)
+(* It is proved of Raft.tla (proofs/ReplicatedLogProof).  It is model      *)
+(* checked of RaftReduced (models/MCReducedReplicatedLog), where a server  *)
+(* applies in the step in which it learns what is committed.               *)
 (***************************************************************************)
 EXTENDS RaftProperties
 
@@ -32,5 +32,9 @@ Abstract == INSTANCE ReplicatedLog WITH
 \* Abstract!AbstractSpec in its two parts: where it begins, and each of its steps.
 BeginsAsReplicatedLog == Abstract!AbstractInit
 IsReplicatedLog       == [][Abstract!AbstractNext]_<<Abstract!abstractVars>>
+
+\* The same two parts for a proof, which is about the states and the steps of Raft.
+InitIsAbstractInit == Init => BeginsAsReplicatedLog
+ReplicatedLogStep  == UNCHANGED Abstract!abstractVars \/ Abstract!AbstractNext
 
 =============================================================================

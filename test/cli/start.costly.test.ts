@@ -94,6 +94,28 @@ test.each([
   expect(withoutMarks(summaryText({ result, sizes, leftOut: [], seconds: 1 }, io))).toMatch(text);
 });
 
+test("a lost obligation about clients fails the loop, and the table has a line for it", async () => {
+  const lost = { lemma: "ServiceNext", action: "Execute", arms: [], provedBy: null, steps: 1 };
+  const counts = { obligations: 9, provedByZ3: 1, cached: 0, steps: 1, seconds: 1 };
+  const clientProver = async () => ({
+    ...counts,
+    theorems: [],
+    axioms: [],
+    foundHints: [],
+    notProved: [lost],
+  });
+  const sizes = [3, 5];
+  const quiet = { modelEngine: null, checkers: [], onStage: () => {} };
+
+  const result = await runLoop({ ...quiet, runs: 20, seed: 1, sizes, clientProver });
+
+  expect(result.verdict).toBe("violated");
+  const io = { stdout: () => {}, stderr: () => {}, env: {}, color: false };
+  expect(withoutMarks(summaryText({ result, sizes, leftOut: [], seconds: 1 }, io))).toMatch(
+    /prove Linearizability --only ServiceNext:Execute\n\n✗ what clients get/,
+  );
+});
+
 test.each([
   [[], "holds", /✓ the code's proof +src\/core keeps to the spec in the 1 basic action\n/],
   [

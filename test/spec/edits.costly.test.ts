@@ -104,6 +104,7 @@ describe("a new action is reported, also after the edit is accepted", () => {
         "RefinesSafe",
         "RaftProof",
         "RefinementProof",
+        "ReplicatedLogProof",
         "RoundTripProof",
       ],
     ],

@@ -1,14 +1,13 @@
 ----------------------------- MODULE RaftSafety -----------------------------
 (***************************************************************************)
-(* The three theorems of RaftProof.tla, and the full types, proved with    *)
-(* TLAPS.  Read this module first.                                         *)
+(* The theorems of RaftProof.tla and ReplicatedLogProof.tla, and the full  *)
+(* types, proved with TLAPS.  Read this module first.                      *)
 (*                                                                         *)
 (* Each has the hypothesis History: ghost variables take notes.            *)
 (* RaftHistory proves that this rules out no behavior of Spec.  Neither    *)
 (* Spec nor a property reads a ghost.                                      *)
 (***************************************************************************)
-EXTENDS RaftHistory, RaftStart, RaftActions, RaftInduction, RaftFullTypes, RaftAppliedFacts,
-        TLAPS
+EXTENDS RaftHistory, RaftStart, RaftActions, RaftInduction, RaftFullTypes, RaftRefinesLog, TLAPS
 
 LEMMA Always ==
   Spec /\ History => /\ []Inv /\ []StateProperties /\ [][StepProperties]_vars
@@ -55,6 +54,11 @@ THEOREM EveryStep ==
        /\ FollowersIssueNoRequestsStep /\ OnlyOwnTermIsCountedStep
        /\ MatchIndexGrowsStep /\ CommitIndexGrowsStep /\ LastAppliedGrowsStep]_vars
   BY Always, PTL DEF StepProperties
+
+THEOREM RefinesReplicatedLog == Spec /\ History => []InitIsAbstractInit /\ [][ReplicatedLogStep]_vars
+<1>1. Inv /\ HasPrefixes /\ HasPrefixes' /\ [Next]_vars /\ [CommittedStaysStep]_vars => [ReplicatedLogStep]_vars
+  BY StepIsAbstract
+<1> QED BY <1>1, Always, InitIsAbstract, InvGivesPrefixes, PTL DEF Spec
 
 THEOREM FullTypes == Spec /\ History => []TypeInvariant
   BY Always, InitGivesForms, KeepsForms, FormsGiveTypes, PTL DEF Spec

@@ -15,6 +15,9 @@ import { chooseZ3 } from "../z3.ts";
 /** The quickest comes first. */
 const SAFETY_PROOFS = ["RaftProof", "RaftCompleteProof", "SafeRaftProof"];
 
+/** These run only for an edit of a module that no proof before them has. */
+const FURTHER_PROOFS = ["ReplicatedLogProof", "LinearizabilityProof"];
+
 type Named = Pick<Unit, "name" | "module">;
 
 /** Such as `Timeout of Raft.tla`. */
@@ -27,15 +30,19 @@ export function chooseProofs(
   home: string,
   { edited, removed }: Readonly<Record<"edited" | "removed", readonly Named[]>>,
 ) {
-  const names = edited.map(nameUnit);
   const proofs: string[] = [];
   const read = new Set<string>();
-  for (const proof of SAFETY_PROOFS) {
+  const covered = new Set<string>();
+  for (const proof of [...SAFETY_PROOFS, ...FURTHER_PROOFS]) {
     const modules = readModules(proof, specFolders(home));
+    const counts = ({ module }: Named) =>
+      modules.has(module) && (SAFETY_PROOFS.includes(proof) || !covered.has(module));
     const evaluated = listEvaluated(describeProof(proof, modules)).map(nameUnit);
+    const names = edited.filter(counts).map(nameUnit);
     const ofProof = names.filter((name) => evaluated.includes(name));
-    if (ofProof.length > 0 || removed.some(({ module }) => modules.has(module))) proofs.push(proof);
+    if (ofProof.length > 0 || removed.some(counts)) proofs.push(proof);
     for (const name of ofProof) read.add(name);
+    for (const module of modules.keys()) covered.add(module);
   }
   return { proofs, read };
 }

@@ -27,6 +27,8 @@ export interface LoopOptions {
   readonly plainEngine?: ModelEngine | undefined;
   /** Proves Raft.tla. Absent, or with the result null: Java or z3 is missing, and it is left out. */
   readonly prover?: (() => Promise<TimedProof | null>) | undefined;
+  /** Proves what clients get. Absent, or with the result null: it is left out. */
+  readonly clientProver?: (() => Promise<TimedProof | null>) | undefined;
   /** Proves the code of Raft.tla's actions. Absent, or with the result null: it is left out. */
   readonly codeProver?: (() => Promise<CodeProof | null>) | undefined;
   /** Smoke and the simulator wait for it. They block the thread, so the server would seem silent. */
@@ -67,6 +69,7 @@ export interface LoopResult {
   readonly model: ModelVerdict | null;
   readonly plainModel: ModelVerdict | null;
   readonly proof: TimedProof | null;
+  readonly clientProof: TimedProof | null;
   readonly code: CodeProof | null;
   readonly campaign: CampaignResult<Divergence>;
   readonly fuzzSeconds: number;
@@ -84,15 +87,17 @@ const PLAIN_MODEL = "Plain";
 
 /** Runs all stages at once, so that no core is idle. A failure in one does not stop the others. */
 export async function runLoop(options: LoopOptions): Promise<LoopResult> {
-  const { modelEngine, plainEngine, prover, codeProver } = options;
+  const { modelEngine, plainEngine, prover, clientProver, codeProver } = options;
   const follow = followStages(options.onStage);
-  const [model, plainModel = null, proof = null, code = null, fuzzed] = await Promise.all([
-    modelEngine && follow(`the model ${SMOKE_MODEL}`, checkSmoke(modelEngine, options)),
-    plainEngine && follow(`the model ${PLAIN_MODEL}`, plainEngine(findModel(PLAIN_MODEL))),
-    prover && follow("the proof", prover()),
-    codeProver && follow("the code's proof", codeProver()),
-    follow("the runs and their traces", fuzz(options)),
-  ]);
+  const [model, plainModel = null, proof = null, clientProof = null, code = null, fuzzed] =
+    await Promise.all([
+      modelEngine && follow(`the model ${SMOKE_MODEL}`, checkSmoke(modelEngine, options)),
+      plainEngine && follow(`the model ${PLAIN_MODEL}`, plainEngine(findModel(PLAIN_MODEL))),
+      prover && follow("the proof", prover()),
+      clientProver && follow("the clients' proof", clientProver()),
+      codeProver && follow("the code's proof", codeProver()),
+      follow("the runs and their traces", fuzz(options)),
+    ]);
 
   const { faults, actions } = fuzzed.campaign;
   const faultsNotSeen = FAULT_KINDS.filter((kind) => faults[kind] === 0);
@@ -108,12 +113,14 @@ export async function runLoop(options: LoopOptions): Promise<LoopResult> {
     (plainModel?.ok ?? true) &&
     (proof === null || proof.notProved.length === 0) &&
     !proof?.unchecked?.length &&
+    !clientProof?.notProved.length &&
     (code?.holds ?? true) &&
     fuzzed.campaign.failure === null &&
     coversEverything &&
     everyEventChecked;
   const verdict = runVerdict(isFaultless, fuzzed.campaign.undecided);
-  return { model, plainModel, proof, code, ...fuzzed, faultsNotSeen, actionsNotTaken, verdict };
+  const proofs = { proof, clientProof, code };
+  return { model, plainModel, ...proofs, ...fuzzed, faultsNotSeen, actionsNotTaken, verdict };
 }
 
 /** Returns a function that waits for a stage, and reports its end. The table has its result. */

@@ -27,6 +27,7 @@ import { PROOF_WORKERS, throwAsBadInput } from "../prove.ts";
 import { canProveCode, codeDocument } from "../prove-code.ts";
 import { tuneForSearch, tuneV8 } from "../tune-v8.ts";
 import { chooseZ3 } from "../z3.ts";
+import { proveClientPart } from "./client-part.ts";
 import {
   type Checker,
   findModel,
@@ -58,8 +59,8 @@ const HELP: Help = {
   summary: [
     "Checks everything once, and ends with a table. In a clone, npm start does this.",
     "",
-    `The compiled engine explores the model Smoke, and TLC the model Plain. z3 proves Raft.tla, and the
-code of its actions. The implementation runs in simulated clusters of 3 and 5 servers under every
+    `The compiled engine explores the model Smoke, and TLC the model Plain. z3 proves Raft.tla, the
+code of its actions, and that sessions on a safe Raft are linearizable. The implementation runs in simulated clusters of 3 and 5 servers under every
 kind of fault, and each of its steps is compared with the spec. TLC gives a second opinion on every
 50th run.`,
   ],
@@ -102,7 +103,9 @@ export const startCommand: Command = {
   },
 };
 
-interface Tools extends Pick<LoopOptions, "plainEngine" | "prover" | "codeProver" | "download"> {
+type Provers = "prover" | "clientProver" | "codeProver";
+
+interface Tools extends Pick<LoopOptions, "plainEngine" | Provers | "download"> {
   readonly modelEngine: ModelEngine | null;
   readonly checkers: readonly Checker[];
   /**
@@ -148,7 +151,7 @@ async function findTools(io: CommandIo, report: (line: string) => void): Promise
 function findProver(
   sany: ModelChecker,
   io: CommandIo,
-): Pick<Tools, "prover" | "codeProver" | "download" | "leftOut"> {
+): Pick<Tools, Provers | "download" | "leftOut"> {
   const leftOut: string[] = [];
   const found = chooseZ3(io.env, (line) => io.stderr(`${line}\n`)).catch((error: unknown) => {
     if (!(error instanceof EnvironmentError)) throw error;
@@ -162,6 +165,13 @@ function findProver(
     prover: async () => {
       const z3 = await found;
       return z3 && (await proveRaft({ z3, workers }, sany).catch(throwAsBadInput));
+    },
+    clientProver: async () => {
+      const z3 = await found;
+      const leaveOut = (why: string) => leftOut.push(`the proof about clients: ${why}`);
+      return (
+        z3 && (await proveClientPart({ z3, workers: 1 }, sany, leaveOut).catch(throwAsBadInput))
+      );
     },
     codeProver: async () => {
       const z3 = await found;
@@ -222,7 +232,8 @@ function documentOf(
   seed: number,
   seconds: number,
 ): string {
-  const { model, plainModel, proof, code, campaign, fuzzSeconds, engines, verdict } = result;
+  const { model, plainModel, proof, clientProof, code, campaign, fuzzSeconds, engines, verdict } =
+    result;
   const { runs, events, commands, faults, actions, failure, undecided } = campaign;
   const document = {
     version: version(),
@@ -234,6 +245,7 @@ function documentOf(
     model,
     plainModel,
     proof,
+    clientProof,
     code: code && codeDocument(code),
     fuzz: {
       seed,

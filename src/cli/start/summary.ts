@@ -74,11 +74,12 @@ interface Stage {
 }
 
 function stageTable({ result, sizes, isVerbose }: Summary, io: CommandIo): string {
-  const { model, plainModel, proof, code, engines } = result;
+  const { model, plainModel, proof, clientProof, code, engines } = result;
   const stages = [
     model && describeModel("the spec", model),
     plainModel && describeModel("the spec, by TLC", plainModel),
     proof && describeProof(proof),
+    clientProof && describeClientProof(clientProof),
     code && describeCodeProof(code),
     describeRuns(result, sizes),
     ...engines.map(describeEngine),
@@ -109,6 +110,14 @@ function describeProof({ obligations, notProved, unchecked, seconds }: TimedProo
 
   const counts = `${counted(obligations, "obligation")} proved`;
   return { ...stage, isGood: true, what: "Raft.tla is safe for any number of servers", counts };
+}
+
+function describeClientProof({ obligations, notProved, seconds }: TimedProof): Stage {
+  const stage = { isGood: notProved.length === 0, name: "what clients get", seconds };
+  if (!stage.isGood) return { ...stage, what: "an obligation of Linearizability is not proved" };
+
+  const counts = `${counted(obligations, "obligation")} proved`;
+  return { ...stage, what: "on a safe Raft, each answer is proved linearizable", counts };
 }
 
 function describeCodeProof({ holds, functions, seconds }: CodeProof): Stage {
@@ -178,13 +187,8 @@ function problemLines({ result, sizes }: Summary, io: CommandIo): string[] {
   for (const { name, problems } of listModels(result))
     for (const problem of problems) add(`${name}: ${problem}`);
   for (const problem of result.proof?.unchecked ?? []) add(`the proof: ${problem}`);
-  for (const outcome of result.proof?.notProved ?? []) {
-    add(`not proved: ${claimOf(outcome)}`);
-    if (outcome.source !== undefined) lines.push(`  ${outcome.source}`);
-    lines.push(
-      `  To repeat: ${keepWhole(`lockstep prove Raft --only ${outcome.lemma}:${outcome.action}`)}`,
-    );
-  }
+  lines.push(...listLost("Raft", result.proof, io));
+  lines.push(...listLost("Linearizability", result.clientProof, io));
   const flagsToRepeat = "";
   if (result.code !== null) lines.push(...codeFailures(result.code, flagsToRepeat, io));
   const { failure } = result.campaign;
@@ -217,6 +221,14 @@ function problemLines({ result, sizes }: Summary, io: CommandIo): string[] {
     }
   }
   return lines.length === 0 ? [] : [...lines, ""];
+}
+
+function listLost(name: string, proof: TimedProof | null, io: CommandIo): string[] {
+  return (proof?.notProved ?? []).flatMap((outcome) => [
+    `${mark(io, false)} not proved: ${claimOf(outcome)}`,
+    ...(outcome.source === undefined ? [] : [`  ${outcome.source}`]),
+    `  To repeat: ${keepWhole(`lockstep prove ${name} --only ${outcome.lemma}:${outcome.action}`)}`,
+  ]);
 }
 
 const ENGINE_WORDS: Readonly<Record<string, string>> = {

@@ -1,6 +1,7 @@
 /** The constants of a spec. Each is translated only as far as the spec's ASSUMEs justify it. */
 import type { Id } from "../../tla/compiler/tree.ts";
 import { need } from "./definedness.ts";
+import { findOpaqueSet, listOpaqueSets } from "./opaque-sets.ts";
 import { anyValue, type Shape, shapeOf, shapeOfSubsets } from "./shapes.ts";
 import {
   bodyOf,
@@ -56,6 +57,7 @@ export class Constants {
     }
     const declarations = tree.rootDeclarations.flatMap((id) => tree.declarations.get(id) ?? []);
     for (const { id, name, kind, place } of declarations) {
+      if (listOpaqueSets(syntax).has(name)) this.values.set(id, findOpaqueSet(name));
       const sorted = SORTED.get(name);
       if (sorted === undefined || kind !== "constant") continue;
       const missing = sorted.requires.find((text) => !assumed.has(text));

@@ -1,5 +1,6 @@
 /** The obligations of a proof. If all of them hold, each claim holds in every behavior of the spec. */
 import { type Branch, branchesOf } from "./branches.ts";
+import { reuseUnchanged } from "./claim-cache.ts";
 import { FIELDS_CLAIM, haveFields, listNewFields } from "./declared.ts";
 import { type LocatedNeed, locateNeeds, withNeeds } from "./definedness.ts";
 import type { Usable } from "./find-hints.ts";
@@ -58,6 +59,7 @@ export function* obligationsOf(
     const isExtended = name === FIELDS_CLAIM && newFields.length > 0;
     return isExtended ? and(written, haveFields(newFields, state)) : written;
   };
+  const claimAfterStep = reuseUnchanged(now, claimIn);
   // The clauses of each claim about a state, once its turn has come.
   const known = new Map<string, readonly Term[]>();
   // The clauses of the ASSUMEs.
@@ -132,7 +134,7 @@ export function* obligationsOf(
       // one. That a claim about a step has a value is part of its goal.
       const cases = branches.map((branch) => {
         const { next } = branch;
-        if (!steps.includes(name)) return { ...branch, goal: claimIn(name, next) };
+        if (!steps.includes(name)) return { ...branch, goal: claimAfterStep(name, next) };
         if (hints.get(name)?.includes(WITNESSES)) {
           const claim = bodyOf(translator.syntax.definition(name));
           return { ...branch, goal: withWitnesses(translator, claim, branch) };

@@ -3,6 +3,7 @@
  * is read from it. That set is not trusted: every assignment is checked against the shape.
  */
 import { need, withoutNeeds } from "./definedness.ts";
+import { findOpaqueSet, listOpaqueSets, nameSort } from "./opaque-sets.ts";
 import {
   binders,
   bodyOf,
@@ -33,7 +34,7 @@ export type Shape =
   | { readonly kind: "servers" }
   | { readonly kind: "family" }
   | { readonly kind: "sequence" | "set"; readonly of: Shape }
-  | { readonly kind: "function"; readonly domain: "Server" | "Nat"; readonly of: Shape }
+  | { readonly kind: "function"; readonly domain: string; readonly of: Shape }
   | { readonly kind: "record"; readonly fields: readonly FieldShape[] };
 
 interface FieldShape {
@@ -42,7 +43,8 @@ interface FieldShape {
   readonly of: Shape;
 }
 
-const DOMAINS = { Server: V.SERVER, Nat: V.NAT };
+const DOMAINS: Readonly<Record<string, SetValue>> = { Server: V.SERVER, Nat: V.NAT };
+const findDomain = (name: string) => DOMAINS[name] ?? findOpaqueSet(name);
 const SORTS = new Map([
   ["Nat", "Int"],
   ["..", "Int"],
@@ -59,6 +61,8 @@ export function shapeOf(syntax: Syntax, set: ScopedExpr): Shape {
   return withLocation(top.node.place, (): Shape => {
     const sort = SORTS.get(nameOf(syntax, top));
     if (sort !== undefined) return { kind: "term", sort };
+    if (listOpaqueSets(syntax).has(nameOf(syntax, top)))
+      return { kind: "term", sort: nameSort(nameOf(syntax, top)) };
     switch (syntax.operator(top)) {
       case "Seq":
         return { kind: "sequence", of: inner(0) };
@@ -78,7 +82,7 @@ export function shapeOf(syntax: Syntax, set: ScopedExpr): Shape {
       }
       case "$SetOfFcns": {
         const domain = nameOf(syntax, operand(top, 0));
-        if (domain === "Server" || domain === "Nat")
+        if (domain === "Server" || domain === "Nat" || listOpaqueSets(syntax).has(domain))
           return { kind: "function", domain, of: inner(1) };
         return uncovered("functions whose domain is neither Server nor Nat");
       }
@@ -188,7 +192,7 @@ export function anyValue(shape: Shape, name: string, args: readonly Term[] = [])
     return { kind: "record", fields: new Map(fields) };
   }
   const at = (each: Term) => anyValue(shape.of, `${name}.at`, [...args, each]);
-  if (shape.kind === "function") return { kind: "function", domain: DOMAINS[shape.domain], at };
+  if (shape.kind === "function") return { kind: "function", domain: findDomain(shape.domain), at };
   // A sequence is left. The fact is stated for all arguments, because a script takes the facts of a
   // symbol only once.
   const isNotNegative = () => {
@@ -246,7 +250,7 @@ export function fitted(value: Value, shape: Shape, name: string): Value {
   const indexed = as(shape.kind, value);
   const at = (each: Value) => fitted(indexed.at(as("term", each)), shape.of, name);
   if (shape.kind === "function")
-    V.sameDomain(as("function", indexed), { domain: DOMAINS[shape.domain] });
+    V.sameDomain(as("function", indexed), { domain: findDomain(shape.domain) });
   V.needForEach(
     indexed.kind === "function" ? indexed.domain : V.interval(int(1), indexed.length),
     at,

@@ -57,8 +57,9 @@ export class SmallValues {
             .join(", ")}>>`;
       }
       case "function": {
-        const key = variable(value.domain === SERVER ? "Node" : "Int");
-        const keys = value.domain === SERVER ? SERVERS : this.#world.listValues("Int").slice(0, -1);
+        const key = variable(value.domain.parts()[0]?.vars[0]?.sort ?? "Int");
+        const all = value.domain === SERVER ? SERVERS : this.#world.listValues(key.sort);
+        const keys = key.sort === "Int" ? all.slice(0, -1) : all;
         const part = value.at(key);
         const pairs = keys.map(
           (each) => [each, this.read(part, new Map(binding).set(key, each))] as const,

@@ -64,7 +64,7 @@ export class SmallWorld {
     if (sort === "Servers") return SETS;
     if (sort === "Str") return [...this.#strings.keys(), "other"];
     this.#sorts.add(sort);
-    return Array.from({ length: RECORDS }, (_, at) => `${sort}-${at}`);
+    return Array.from({ length: RECORDS }, (_, at) => `${sort}_${at}`);
   }
 
   /** Each way to give these variables values, on top of a binding. */

@@ -4,6 +4,7 @@
  *
  * - The hypotheses include ProofInit and `[][ProofNext]_v`, where v has every variable of the spec.
  * - Each conclusion is `[]P`, `[][A]_v`, `<>[]P` or `<>[][A]_v`, and a list of the proof has P or A.
+ *   Or it is one of the hypotheses, such as the initial predicate of a spec that this one refines.
  *
  * A hypothesis that the proof does not use only makes the theorem weaker.
  */
@@ -58,7 +59,10 @@ export function readTheorem(syntax: Syntax, { body }: Theorem): ReadTheorem {
       body.place,
     );
   }
-  const conclusions = syntax.flattened("\\land", promise).map((each) => conclusionOf(syntax, each));
+  const conclusions = syntax
+    .flattened("\\land", promise)
+    .filter((part) => !conjuncts.some((each) => syntax.isSame(each, part)))
+    .map((each) => conclusionOf(syntax, each));
   return { hypotheses, conclusions };
 }
 

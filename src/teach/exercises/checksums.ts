@@ -5,6 +5,7 @@ export const CHECKSUMS: Readonly<Record<string, number>> = {
   "Commits.tla": 164313100,
   "Copies.tla": 2333615585,
   "CopyFirst.tla": 955001511,
+  "Deposits.tla": 414774858,
   "Duel.tla": 546339422,
   "Exercise1.tla": 1510175611,
   "Exercise10.tla": 3273468115,

@@ -86,7 +86,7 @@ export interface Theorem {
   readonly body: Expression;
 }
 
-/** Like `readSpec`, and also gives the theorems of the root module itself. */
+/** Like `readSpec`, and also gives the theorems of the root module, and of each module …Theorem. */
 export function readSpecWithTheorems(xml: string): SpecTree & { theorems: readonly Theorem[] } {
   const reader = new SpecReader(parseElements(xml));
   const tree = reader.read();
@@ -133,9 +133,11 @@ class SpecReader {
     };
   }
 
-  theoremsOf(module: string): Theorem[] {
+  theoremsOf(root: string): Theorem[] {
+    const isStated = (module: string) => module === root || module.endsWith("Theorem");
+    const isInRoot = ({ body }: Theorem) => Number(body.place.module === root);
     const nodes = [...this.#entries.values()].filter(
-      (node) => node.name === "TheoremNode" && locationOf(node).module === module,
+      (node) => node.name === "TheoremNode" && isStated(locationOf(node).module),
     );
     return nodes
       .map((node) => {
@@ -146,7 +148,7 @@ class SpecReader {
           body: this.#body(node),
         };
       })
-      .sort((a, b) => a.body.place.line - b.body.place.line);
+      .sort((a, b) => isInRoot(a) - isInRoot(b) || a.body.place.line - b.body.place.line);
   }
 
   #body(node: XmlElement): Expression {

@@ -208,6 +208,15 @@ function changesOf(path: string, before: PrintedValue, after: PrintedValue): rea
       });
     }
   }
+  // A record that holds a function is too long to show whole.
+  if (before.kind === "record" && after.kind === "record") {
+    const hasSameFields = [...before.parts.keys()].join() === [...after.parts.keys()].join();
+    if (hasSameFields && after.parts.values().some(({ kind }) => kind === "function")) {
+      return [...after.parts].flatMap(([name, value]) =>
+        changesOf(`${path}.${name}`, before.parts.get(name) ?? value, value),
+      );
+    }
+  }
   const change = { place: path, before: showValue(before), after: showValue(after) };
   const replaced = [{ ...change, added: null, removed: null }];
   if (!("items" in before && "items" in after) || before.kind !== after.kind) return replaced;

@@ -49,9 +49,9 @@ export function designsIn(pages: readonly string[]): readonly Design[] {
 
 export const DESIGNS = designsIn(PAGE_FILES.map((page) => FILES[page] ?? ""));
 
-/** The length of a promise belongs to a design with leases, and is no bound of its model. */
+/** The length of a promise, and a rule that is left out, belong to a design. They are no bounds. */
 const stepsOf = ({ module, configuration }: Design): string =>
-  [module, configuration.match(/^(INIT|NEXT|SPECIFICATION| +Silence) .+$/gm)].join();
+  [module, configuration.match(/^(INIT|NEXT|SPECIFICATION| +Silence| +Without) .+$/gm)].join();
 
 /** Those that pass, unless another model of the same steps violates one of their invariants. */
 export function safeAmong(designs: readonly Design[]): readonly Design[] {

@@ -23,8 +23,6 @@ export interface Claim {
   readonly onlyTested?: string;
   /** For a claim about time: the anchor of its section in docs/measurements.md. */
   readonly measured?: string;
-  /** Why it is outside of the specification, where it is. */
-  readonly outside?: string;
 }
 
 /** The claims of spec/data/claims.json, in their order. */

@@ -22,7 +22,7 @@ export function claimsTable(rows: readonly Row[]): string {
       const cells = [
         claim.claim,
         claim.section,
-        operators.length === 0 ? (claim.outside ?? "") : operators.join(", "),
+        operators.join(", "),
         evidenceOf(claim),
         code.map((each) => placeOf(each, claim)).join(", "),
         [...new Set(tests.map(({ file }) => relative("test", file)))].join(", "),

@@ -35,10 +35,9 @@ export function holesIn(rows: readonly Row[], tags: Tags): readonly string[] {
 }
 
 function holesOf({ claim, spec, code, tests }: Row): readonly string[] {
-  const isOutside = claim.outside !== undefined;
   const holes = [
     ...(/^\d(\.\d)*( \(Figure \d+\))?$/.test(claim.section) ? [] : ["section of the paper"]),
-    ...(spec.length === 0 && !isOutside ? ["operator of the specification"] : []),
+    ...(spec.length === 0 ? ["operator of the specification"] : []),
     ...(code.length === 0 ? ["function tagged with it"] : []),
     ...(tests.length === 0 ? ["test tagged with it"] : []),
   ];

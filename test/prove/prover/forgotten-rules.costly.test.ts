@@ -56,6 +56,15 @@ const LOST = {
     AtMostOneChangeIsUnapplied: "GuardsBoundTheLag:follows",
     EveryChangeIsApplied: "GuardsBoundTheLag:follows",
   },
+  Linearizability: {
+    IdOfNewSession: "EffectIsRemembered:Execute",
+    SessionIsOpen: "ServiceNext:Execute",
+    WriteHasRun: "ServiceNext:Execute",
+    WriteIsSuperseded: "ServiceNext:Execute",
+    LowestUnansweredAfter: "EffectIsRemembered:Execute",
+    ResultsToSend: "RepliesArePossible:Execute",
+    NumberOfNewWrite: "TicketsDiffer:Call",
+  },
 };
 
 const CASES = Object.entries(LOST).flatMap(([proof, rules]) =>

@@ -42,6 +42,18 @@ const OF_SAFE_RAFT = [
 const ASSUMPTIONS: Readonly<Record<string, readonly string[]>> = {
   Availability: OF_AVAILABILITY,
   Leases: [...OF_RAFT, "Lease \\in Nat /\\ Silence \\in Nat /\\ Drift \\in Nat"],
+  Linearizability: [
+    ...OF_RAFT,
+    [
+      "/\\ Request # {} /\\ State # {} /\\ Result # {}",
+      "/\\ Read \\subseteq Request",
+      "/\\ FirstState \\in State",
+      "/\\ StateAfter \\in [State -> [Request -> State]]",
+      "/\\ ResultOf \\in [State -> [Request -> Result]]",
+    ].join("\n"),
+    "Client # {} /\\ MaxUnderWay \\in Nat",
+    "SessionCommand \\subseteq Command",
+  ],
   PreVote: OF_RAFT,
   Raft: OF_RAFT,
   RaftComplete: [
@@ -59,13 +71,14 @@ const ASSUMPTIONS: Readonly<Record<string, readonly string[]>> = {
     "OneLog \\in Seq(Entry) /\\ OtherLog \\in Seq(Entry)",
     "Earlier \\subseteq Nat /\\ Sent \\subseteq Nat",
   ],
+  ReplicatedLog: OF_RAFT,
   RoundTrip: [...OF_RAFT, "Chief \\in Server /\\ Fast \\subseteq Server /\\ Chief \\in Fast"],
   SafeRaft: OF_SAFE_RAFT,
   ServerAvailability: OF_AVAILABILITY,
 };
 
 // Reading a proof takes seconds. `.ci/run` reads those that the claims of the paper name.
-sampled(proofNames(), (name) => !/^Re(finement|placements)$/.test(name))(
+sampled(proofNames(), (name) => !/^Re(finement|placements|plicatedLog)$/.test(name))(
   "%s states theorems, and assumes only what is listed here",
   async (name) => {
     const { theorems, assumptions, hypotheses } = statementOf(await treeOf(name));
@@ -83,6 +96,11 @@ sampled(proofNames(), (name) => !/^Re(finement|placements)$/.test(name))(
   },
 );
 
+test("the proof Raft reads the theorem Safety, which stands beside the spec", async () => {
+  const { theorems } = statementOf(await treeOf("Raft"));
+  expect(theorems[0]).toMatchObject({ name: "Safety", module: "RaftTheorem" });
+});
+
 for (const name of proofNames()) {
   test.each(isSoak ? [0, 1, 2] : [0])(
     `${name} is proved with the seed %i`,
@@ -97,16 +115,8 @@ for (const name of proofNames()) {
 test("each claim of the paper names theorems of a proof, a model, or why it has neither", async () => {
   const models = readManifest().map(({ name }) => name);
   const ofTheCode = readFileSync(specFile("CodeLemmas.tla"), "utf8");
-  for (const {
-    name,
-    proof,
-    theorems = [],
-    ofCode = [],
-    model,
-    onlyTested,
-    outside,
-  } of readClaims()) {
-    expect(theorems[0] ?? ofCode[0] ?? model ?? onlyTested ?? outside, name).toBeDefined();
+  for (const { name, proof, theorems = [], ofCode = [], model, onlyTested } of readClaims()) {
+    expect(theorems[0] ?? ofCode[0] ?? model ?? onlyTested, name).toBeDefined();
     for (const claim of ofCode) expect(ofTheCode).toMatch(new RegExp(`^${claim}\\b.* ==`, "m"));
     if (model !== undefined) expect(models).toContain(model);
     for (const theorem of theorems) {

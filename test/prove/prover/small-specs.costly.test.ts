@@ -70,6 +70,21 @@ ASSUME Configurations \subseteq Command`;
   expect(notProved.map(({ lemma }) => lemma)).toEqual(["SameCommand"]);
 });
 
+test("knows of an opaque set only that it is not empty", async () => {
+  const spec = String.raw`${SPEC}
+CONSTANTS Key, First, After
+ASSUME Key # {} /\ First \in Key /\ After \in [Key -> Key]`;
+  const claims = {
+    IsClosed: "\\A k \\in Key : After[After[k]] \\in Key",
+    HasOne: "\\A k \\in Key : k = First",
+    HasTwo: "\\E k \\in Key : k # First",
+    IsOnto: "\\E k \\in Key : After[k] = First",
+  };
+  const file = writeProof({ ...claims, Consequences: `<<${Object.keys(claims)}>>` }, spec);
+  const { notProved } = await prove(await treeOf(file), { ...Z3, attempts: 1 });
+  expect(notProved.map(({ lemma }) => lemma).sort()).toEqual(["HasOne", "HasTwo", "IsOnto"]);
+});
+
 test("proves true claims, and none that is false or has no value", async () => {
   const holds = [
     "Limit >= 3",
@@ -179,6 +194,12 @@ test.each<[string, Definitions, string?]>([
   ["needs IsShort by its name", { [THEOREM]: "Spec => [](IsBounded /\\ IsShort)" }],
   ["needs Grows by its name in Steps", { [THEOREM]: "Spec => [][Grows]_queue" }],
   ["A conclusion must be", { [THEOREM]: "Spec => []IsBounded /\\ <>IsShort" }],
+  ["A conclusion must be", { [THEOREM]: "Spec => Init /\\ IsShort /\\ []IsBounded" }],
+  [
+    "a comparison of Of_A with Of_B",
+    { Apart: "\\A a \\in A, b \\in B : a # b", Consequences: "<<Apart>>" },
+    `${SPEC}\nCONSTANTS A, B\nASSUME A # {} /\\ B # {}`,
+  ],
   ["must assume ProofInit", { [THEOREM]: "[][Next]_queue => []IsBounded" }],
   ["must assume ProofInit", { [THEOREM]: "Init /\\ [][Next \\/ Grows]_queue => []IsBounded" }],
   ["where v lists every variable", { [THEOREM]: "Init /\\ [][Next]_Limit => []IsBounded" }],
