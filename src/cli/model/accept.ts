@@ -117,7 +117,7 @@ export function describeUneditedCopies(home: string, edited: readonly Unit[]): s
 /** @returns whether the proof holds. If not, it prints the first obligation that fails. */
 async function holds(home: string, proof: string, io: CommandIo): Promise<boolean> {
   const { file, tree, z3, result } = await runProof(home, proof, io);
-  for (const line of describeHints(result.foundHints)) io.stdout(`${line}\n`);
+  for (const line of describeHints(result.foundHints)) io.stderr(`${line}\n`);
   const [first] = result.notProved;
   if (first === undefined) return true;
   const step = await findBreakingStep(tree, first, z3);

@@ -6,7 +6,7 @@ import type { Outline } from "./outline.ts";
 import type { Term } from "./terms.ts";
 
 /** What an obligation may use, and which claims the written proof uses together. */
-export interface Usable extends Pick<Outline, "hints" | "groups"> {
+export interface Usable extends Pick<Outline, "lemmas" | "hints" | "groups"> {
   /** By their names, each with its clauses. */
   readonly claims: ReadonlyMap<string, readonly Term[]>;
 }
@@ -36,17 +36,22 @@ export async function findHints(
 /**
  * z3 gets lost among many claims, and one alone seldom helps. So these are the sets that the proof
  * itself uses: its named groups, and then each claim with its hints, those first that resemble the goal.
+ * Each set also has the lemmas that no hint names.
  */
 function listChoices(given: readonly Term[], goal: Term, usable: Usable): string[][] {
-  const { claims, groups, hints } = usable;
+  const { claims, lemmas, groups, hints } = usable;
+  const named = new Set(hints.values().flatMap((names) => names));
+  // A lemma that a user has just added is among these.
+  const unnamed = lemmas.filter((name) => !named.has(name));
   const isNew = (name: string) => claims.get(name)?.some((clause) => !given.includes(clause));
   const similar = rankClaims([goal, ...given.slice(-1)], claims);
   const choices = [
+    [],
     ...groups,
     groups.flat(),
     similar,
     ...similar.map((name) => [name, ...(hints.get(name) ?? [])]),
-  ].map((names) => [...new Set(names)].filter(isNew));
+  ].map((names) => [...new Set([...names, ...unnamed])].filter(isNew));
   const distinct = new Map(choices.map((names) => [names.toSorted().join(), names]));
   return [...distinct.values()].filter((names) => names.length > 0);
 }

@@ -76,6 +76,7 @@ export function* obligationsOf(
   const unreported = axioms.filter((name) => !usedAxioms(outline).includes(name));
   const listUsable = (): Usable => ({
     claims: new Map([...known].filter(([name]) => !unreported.includes(name))),
+    lemmas,
     hints,
     groups: outline.groups,
   });

@@ -166,7 +166,8 @@ export function messageForms(
       const field = fieldOf(claim.subject, spec);
       return [field === null ? {} : { [field]: claim.domain }];
     }
-    const conjuncts = operandsOf(formula, "$ConjList", "\\land");
+    // A type of message may have no fields of its own.
+    const conjuncts = operandsOf(formula, "$ConjList", "\\land", "TRUE");
     if (conjuncts !== null) {
       // Each form so far is combined with each of the next conjunct. For one field, the later claim
       // wins.

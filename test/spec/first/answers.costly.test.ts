@@ -172,6 +172,21 @@ sampled(["compiled", "tlc"], (engine) => engine === "compiled")(
   },
 );
 
+test("an election that begins no term is unsafe, and not stuck", async () => {
+  editSpec({ Raft: [swap("== currentTerm[s] + 1", "== currentTerm[s]")] });
+
+  expect((await runFirst("", 10_000)).stdout).toMatch(/^UNSAFE .*one term is won twice/m);
+});
+
+test("a run that is stuck gets no advice on a new action, unless there is one", async () => {
+  editSpec({ Raft: [swap("IsMajority(votesGranted[s])", "FALSE")] });
+
+  const { stdout } = await runFirst();
+
+  expect(stdout).toMatch(/elects no leader.*Read the guards.*^NO VERDICT/ms);
+  expect(stdout).not.toContain("Reaction");
+});
+
 test("a forgotten UNCHANGED gets advice", async () => {
   editSpec({
     RaftSnapshots: [swap("<<log, lastApplied, snapshotIndex>>", "<<log, lastApplied>>")],

@@ -8,6 +8,8 @@ export interface Design {
   readonly twin: SpecEdit;
   /** What the proof needs by hand. */
   readonly proof?: SpecEdit;
+  /** Present if the search need not find the harm of the twin. */
+  readonly isHarmRare?: true;
 }
 
 const RESTS = "UNCHANGED <<persistentVars, volatileVars, historyVars>>";
@@ -97,17 +99,22 @@ const FREES_VOTE = tla`role[s] = Follower
 
 const askForSnapshot = (kept: string): SpecEdit => ({
   RaftSnapshots: [
+    before("InstallSnapshotRequest", 'SnapshotWanted == "SnapshotWanted"'),
+    swap(
+      "m.lastIncludedIndex \\in Nat",
+      "IF m.type = SnapshotWanted THEN TRUE ELSE m.lastIncludedIndex \\in Nat",
+    ),
     before(
       "LogOnStorage",
       tla`AskForSnapshot(s, p) ==
   /\ role[s] = Follower /\ p \in Peers(s)
   /\ log' = [log EXCEPT ![s] = ${kept}]
-  /\ Send({[type |-> "SnapshotWanted", from |-> s, to |-> p, term |-> currentTerm[s]]})
+  /\ Send({[type |-> SnapshotWanted, from |-> s, to |-> p, term |-> currentTerm[s]]})
   /\ UNCHANGED <<currentTerm, votedFor, volatileVars, historyVars, snapshotIndex>>
 
 HandleSnapshotWanted(s, m) ==
   /\ CanReceive(m)
-  /\ m.type = "SnapshotWanted" /\ m.to = s
+  /\ m.type = SnapshotWanted /\ m.to = s
   /\ SendInstallSnapshot(s, m.from)`,
     ),
     extend("SnapshotStep", tla`  \/ \E p \in Peers(s) : AskForSnapshot(s, p)`),
@@ -168,6 +175,17 @@ export const DESIGNS: Readonly<Record<string, Design>> = {
   "any server passes on what is committed": {
     safe: notice("log[s][m.commit].term = m.commitTerm"),
     twin: notice("TRUE"),
+    proof: {
+      RaftLemmas: [
+        before(
+          "CommitsAreNotLost",
+          tla`NoticesAreTrue ==
+  \A m \in Sent(Notice) :
+    m.commit > 0 /\ CommittedBy(m.commit, m.term) /\ committed[m.commit].entry.term = m.commitTerm`,
+        ),
+        within("RaftInvariant", swap(">>", ", NoticesAreTrue>>")),
+      ],
+    },
   },
   // KRaft's EndQuorumEpoch. In the twin, the receiver may vote again in that term.
   "a leader resigns, and names its successor": {

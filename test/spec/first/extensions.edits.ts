@@ -2,6 +2,7 @@
 
 import { specFile } from "../../../src/tla/setup/spec-folders.ts";
 import type { Planted } from "../../planted.ts";
+import { DESIGNS } from "./designs.ts";
 import { REMOVED_RULES } from "./removed-rules.ts";
 import { REPORTED_BUGS } from "./reported-bugs.ts";
 import { SAFE_VARIANTS } from "./safe-variants.ts";
@@ -43,6 +44,7 @@ const ALL: readonly SpecEdit[] = [
   { RaftSnapshots: [KEEPS_TWO_ENTRIES, ACKNOWLEDGES_ALL] },
   APPLIES_WHEN_ASKED,
   ...[REMOVED_RULES, REPORTED_BUGS, SAFE_VARIANTS].flatMap((table) => Object.values(table)),
+  ...Object.values(DESIGNS).flatMap(({ safe, twin, proof = {} }) => [safe, twin, proof]),
   ...UNSEEN_EDITS.map(([, edit]) => edit),
 ];
 

@@ -120,7 +120,7 @@ class Reader {
     );
     const actions = factsOf(steps, (step) => this.#action(step));
     const sent = new Set([...actions.values()].flatMap(({ sends }) => sends));
-    const messages = this.#inOrder([...sent].map((type) => this.#definition(type)));
+    const messages = this.#inOrder([...sent].map((type) => this.#messageType(type)));
     const roles = rolesOfVariables(this.#all, this.#spec);
     return {
       actions,
@@ -142,6 +142,14 @@ class Reader {
     const definition = this.#byName.get(name);
     if (definition !== undefined) return definition;
     throw new RefusedError(`Module ${this.#spec.rootModule} does not define ${name}.`);
+  }
+
+  #messageType(type: string): Definition {
+    const definition = this.#byName.get(type);
+    if (definition !== undefined) return definition;
+    throw new RefusedError(
+      `An action sends the type "${type}". Define ${type} == "${type}" in its module, and use that name.`,
+    );
   }
 
   #inOrder<T extends { readonly place: DefinedAt }>(items: readonly T[]): readonly T[] {

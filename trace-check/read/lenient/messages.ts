@@ -6,13 +6,12 @@ import { describeValue } from "../../../src/trace/shape.ts";
 import { fieldNamed, normalizeName } from "./spelling.ts";
 
 /** SafeRaft checks a handler trace, and has no step for a type that an edit adds to Raft. */
-const OF_SAFE_RAFT = /^(RequestVote|AppendEntries)(Request|Response)$/;
+const OF_SAFE_RAFT = /^((RequestVote|AppendEntries)(Request|Response)|InstallSnapshotRequest)$/;
 
 /** The messages that a handler trace can have. */
-export const MESSAGE_TYPES = [
-  ...MODULE.Raft.messages.filter((type) => OF_SAFE_RAFT.test(type)),
-  ...MODULE.RaftSnapshots.messages,
-];
+export const MESSAGE_TYPES = [...MODULE.Raft.messages, ...MODULE.RaftSnapshots.messages].filter(
+  (type) => OF_SAFE_RAFT.test(type),
+);
 /** The type of a message in a handler trace. */
 export type MessageType = (typeof MESSAGE_TYPES)[number];
 

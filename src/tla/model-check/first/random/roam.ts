@@ -32,6 +32,9 @@ export const LEMMA = "the lemma";
 /** The initiatives of a behavior. One that goes on from an early sign takes half as many. */
 const INITIATIVES = 48;
 
+/** A new action is rare while it has less than this share of the timeouts' steps. */
+const RARE_SHARE = 0.1;
+
 /** So many behaviors are kept for each early sign. */
 const SAMPLE = 100;
 
@@ -147,6 +150,7 @@ class Search implements Roamed {
       broken.add(name);
       this.#note(name, { origin, steps: [...steps], delayed: [...behavior.delayed] }, continues);
     };
+    if (!continues) this.#keepRareSteps(behavior, known);
     for (const each of spec.invariants) test(each.name, () => each.holds(state));
     const watch = this.#watch;
     if (watch !== undefined && !continues) test(LEMMA, () => watch.holds(behavior, known));
@@ -183,7 +187,19 @@ class Search implements Roamed {
       this.violations.set(name, past);
     this.hasFoundHarm = HARM.includes(name);
     // Otherwise the behaviors would grow without end.
-    if (continues) return;
+    if (!continues) this.#keep(name, past);
+  }
+
+  /** A new action may seldom be enabled. So behaviors go on from its steps, as from an early sign. */
+  #keepRareSteps({ origin, steps, delayed }: Behavior, known: number): void {
+    const { kind, index = 0 } = steps[known]?.move ?? {};
+    const name = kind === "new" ? this.#cluster.newActions[index]?.name : undefined;
+    if (name === undefined) return;
+    if ((this.taken.get(name) ?? 0) < (this.taken.get("Timeout") ?? 0) * RARE_SHARE)
+      this.#keep(name, { origin, steps: [...steps], delayed: [...delayed] });
+  }
+
+  #keep(name: string, past: Past): void {
     const sign = this.#signs.get(name) ?? { sample: [], seen: 0 };
     const place = sign.seen < SAMPLE ? sign.seen : this.#random.below(sign.seen + 1);
     if (place < SAMPLE) sign.sample[place] = past;
