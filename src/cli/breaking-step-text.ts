@@ -1,17 +1,17 @@
 /** A step that breaks a lemma, in the words of a counterexample. */
 import type { BreakingStep } from "../prove/prover/breaking-step.ts";
 import { type PrintedValue, parseState, showValue } from "../tla/engine/printed-value.ts";
-import { plain, showSteps } from "../tla/model-check/counterexample.ts";
+import { changesBetween, plain, showSteps } from "../tla/model-check/counterexample.ts";
 
 /** What each part of a state is unless the report shows it. */
 const EMPTY = ["0", "Nil", "{}", "<<>>", "FALSE", '"Follower"'];
 
-export function describeBreakingStep(
-  lemma: string,
-  { state, ghosts, step }: BreakingStep,
-): string[] {
-  const text = Object.entries(state).map(([name, value]) => `/\\ ${name} = ${value}`);
-  const parts = [...parseState(text.join("\n"))]
+export function describeBreakingStep(lemma: string, step: BreakingStep): string[] {
+  const { action, parameters, relevant, ghosts } = step;
+  const before = parse(step.before);
+  const changes = changesBetween(before, parse(step.after));
+  const parts = [...before]
+    .filter(([name]) => relevant.includes(name))
     .flatMap(([name, value]) => listParts(name, value))
     .map((line) => `        ${plain(line)}`);
   const ofProof = ghosts.length === 0 ? "" : ` Only the proof has ${ghosts.join(", ")}.`;
@@ -19,8 +19,13 @@ export function describeBreakingStep(
     `  This step breaks ${lemma}. Its state has the invariant, but may be unreachable.${ofProof}`,
     "   1  A state, without the parts that are 0, Nil, Follower or empty",
     ...parts,
-    showSteps([{ ...step, number: 2 }]),
+    showSteps([{ number: 2, action, parameters, changes }]),
   ];
+}
+
+function parse(state: BreakingStep["before"]) {
+  const lines = Object.entries(state).map(([name, value]) => `/\\ ${name} = ${value}`);
+  return parseState(lines.join("\n"));
 }
 
 function listParts(place: string, value: PrintedValue): string[] {

@@ -1,7 +1,4 @@
 /** Explains a lost obligation: a small state that has the invariant, and a step that breaks the lemma. */
-import { parseState } from "../../tla/engine/printed-value.ts";
-import { type CounterexampleStep, changesBetween } from "../../tla/model-check/counterexample.ts";
-import type { Branch } from "./branches.ts";
 import { listSymbols } from "./find-hints.ts";
 import { type Obligation, obligationsOf } from "./obligations.ts";
 import { outlineOf } from "./outline.ts";
@@ -13,13 +10,20 @@ import { type ProofTree, Syntax } from "./syntax.ts";
 import { and, not, type Term } from "./terms.ts";
 import { Translator } from "./translator.ts";
 
+/** Values of TLA+ as TLC prints them, by their names. */
+type Texts = Readonly<Record<string, string>>;
+
 /** The state need not be reachable. If it is not, the invariant lacks a lemma that excludes it. */
 export interface BreakingStep {
-  /** Of the variables that the lemma or the guard reads, as TLA+. */
-  readonly state: Readonly<Record<string, string>>;
+  readonly action: string;
+  readonly parameters: Texts;
+  /** Both have the spec's variables, and the ghosts that the lemma reads. */
+  readonly before: Texts;
+  readonly after: Texts;
+  /** The variables that the lemma or the guard reads. */
+  readonly relevant: readonly string[];
   /** Those of them that only the proof has. */
   readonly ghosts: readonly string[];
-  readonly step: CounterexampleStep;
 }
 
 /** The greatest number of a state, in the order in which they are tried. */
@@ -76,9 +80,19 @@ async function search(
 
   const symbols = [...listSymbols([...goals, ...branches.map(({ guard }) => guard)])];
   const isRead = (name: string) => symbols.some((symbol) => symbol.split(".")[0] === `v-${name}`);
-  const before = readState(translator.state, values);
+  const relevant = [...translator.state.keys()].filter(isRead);
+  const readShown = (state: State) =>
+    readState(
+      new Map([...state].filter(([name]) => isRead(name) || !translator.ghosts.has(name))),
+      values,
+    );
+  const before = readShown(translator.state);
   const plain = [...values.asked].flatMap(([text, value]) => (value ? `(= ${text} ${value})` : []));
-  const steps = branches.map((branch) => readStep(branch, values));
+  const steps = branches.map(({ guard, chosen, next }) => ({
+    isTaken: values.read(guard),
+    parameters: readState(chosen, values),
+    after: readShown(next),
+  }));
 
   const script = [world.preamble, ...formulas.map((each) => `(assert ${each})`)].join("\n");
   const asked = [...values.asked.keys()];
@@ -86,45 +100,19 @@ async function search(
   if (found === null) return null;
 
   const answers: Answers = new Map(asked.map((text, at) => [text, found[at] ?? ""]));
-  const state = before(answers);
-  const step = steps.map((each) => each(answers, state)).find((each) => each !== null);
-  if (step === undefined) return null;
-  const shown = Object.entries(state).filter(([name]) => isRead(name));
+  const taken = steps.find(({ isTaken }) => isTaken(answers) === "TRUE");
+  if (taken === undefined) return null;
   return {
-    state: Object.fromEntries(shown),
-    ghosts: shown.map(([name]) => name).filter((name) => translator.ghosts.has(name)),
-    step: { ...step, changes: step.changes.filter(({ place }) => !isHidden(place)) },
+    action: obligation.action,
+    parameters: taken.parameters(answers),
+    before: before(answers),
+    after: taken.after(answers),
+    relevant,
+    ghosts: relevant.filter((name) => translator.ghosts.has(name)),
   };
-
-  function isHidden(place: string): boolean {
-    const [name = ""] = place.split("[");
-    return translator.ghosts.has(name) && !isRead(name);
-  }
 }
-
-type Texts = Readonly<Record<string, string>>;
 
 function readState(state: State, values: SmallValues): (answers: Answers) => Texts {
   const readers = [...state].map(([name, value]): [string, Reader] => [name, values.read(value)]);
   return (answers) => Object.fromEntries(readers.map(([name, reader]) => [name, reader(answers)]));
-}
-
-/** The result is null if the state takes another branch. */
-function readStep({ action, guard, chosen, next }: Branch, values: SmallValues) {
-  const [isTaken, parameters, after] = [
-    values.read(guard),
-    readState(chosen, values),
-    readState(next, values),
-  ];
-  const parse = (state: Texts) =>
-    parseState(
-      Object.entries(state)
-        .map(([name, text]) => `/\\ ${name} = ${text}`)
-        .join("\n"),
-    );
-  return (answers: Answers, before: Texts): CounterexampleStep | null => {
-    if (isTaken(answers) !== "TRUE") return null;
-    const changes = changesBetween(parse(before), parse(after(answers)));
-    return { number: 1, action, parameters: parameters(answers), changes };
-  };
 }

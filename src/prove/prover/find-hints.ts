@@ -40,7 +40,7 @@ export async function findHints(
  */
 function listChoices(given: readonly Term[], goal: Term, usable: Usable): string[][] {
   const { claims, lemmas, groups, hints } = usable;
-  const named = new Set(hints.values().flatMap((names) => names));
+  const named = new Set([...hints.values()].flat());
   // A lemma that a user has just added is among these.
   const unnamed = lemmas.filter((name) => !named.has(name));
   const isNew = (name: string) => claims.get(name)?.some((clause) => !given.includes(clause));

@@ -201,5 +201,6 @@ export const DESIGNS: Readonly<Record<string, Design>> = {
   "a leader repeats a round, and gives up its reads": {
     safe: retryReads("UNCHANGED <<round, confirmedRound>>"),
     twin: retryReads(RESETS_ROUNDS),
+    isHarmRare: true,
   },
 };
