@@ -17,7 +17,7 @@ test("hashicorp/raft gets a verdict, and a store that drops each vote is red wit
   for (const command of readBlock("loggers/go.md", "sh")) execute(command);
   // The seed 4 has a sole voter, and the seed 6 a cluster that grows from one.
   const play = (seeds: string) =>
-    run("go test -v -vet=off", folder, { LOCKSTEP_SEEDS: seeds, LOCKSTEP_SHRINK: "0" }).output;
+    run("go test -v -vet=off", folder, { LOCKSTEP_SEEDS: seeds }).output;
   const output = play("3-6");
   expect(output).toMatch(VERDICT);
   expect(output).not.toMatch(/did not see: writes|unseenEmptyEntry/);
@@ -59,7 +59,7 @@ test("openraft passes, and an error in one of its tasks is red", () => {
 
 test("Ratis gets a verdict", async () => {
   const [classes, folder] = [await buildRatis(newFolder()), newFolder()];
-  const env = { CLASSPATH: classes, LOCKSTEP_SEEDS: "1-3", LOCKSTEP_SHRINK: "0" };
+  const env = { CLASSPATH: classes, LOCKSTEP_SEEDS: "1-3" };
   // The log of Ratis would fill the buffer for the output.
   const command = "java -Dorg.slf4j.simpleLogger.defaultLogLevel=off RatisChaos";
   const { output } = run(command, folder, env);

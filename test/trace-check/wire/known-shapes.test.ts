@@ -116,6 +116,22 @@ test.for([
   ]);
 });
 
+test.for([
+  [1, "replacedLeaderSends"],
+  [2, undefined],
+] as const)(
+  "a snapshot of term 2 comes in term %i, and is stored in term 1",
+  async ([term, name]) => {
+    const run = new DiskScript("123", { stores: ["term", "snapshots"] }).win(1, "23", 1);
+    run.win(1, "2", 2).copy(1, "2", 2, EMPTY, [entry(2)]);
+    run.receive(run.snapshot(1, 3, term, [1, 2]));
+    const [row] = (await checkTraces(run.store(3, { snapshot: 1, snapshotTerm: 2 }))).rows;
+    expect(row?.causes.filter((it) => it.name === "TermIsStored").map((it) => it.fits)).toEqual([
+      name,
+    ]);
+  },
+);
+
 test("the report of an ignored term shows the reply, and says to adopt the term", async () => {
   const [failure] = (await checkTraces(keepsTerm(false))).divergences;
   expect(failure?.before.map(({ text }) => text).join("\n")).toContain("and keeps its own");

@@ -23,6 +23,7 @@ const SHAPES: readonly Shape[] = [
     fits: isOfReplacedLeader,
     rules: ["IsLeader", "IsCommitted", "EntryIsOfThisTerm", "LogMatching", "LeaderAppendOnly"],
   },
+  { fault: "replacedLeaderSends", fits: storesReplacedLeaders, rules: ["TermIsStored"] },
   {
     fault: "keepsConflictingTail",
     fits: claimsConflictingTail,
@@ -127,6 +128,15 @@ function isOfReplacedLeader(facts: Facts, event: WireEvent): boolean {
       later > term &&
       (listSigns(tenure).some(isBefore) || (lastTerm > term && isBefore(tenure.heard))),
   );
+}
+
+/** Whether a server stores a snapshot that has a later term than the request that brought it. That request has its own finding. */
+function storesReplacedLeaders(facts: Facts, event: WireEvent): boolean {
+  if (event.kind !== "stored") return false;
+  const isStored = ({ index, indexTerm }: WireRequest) =>
+    event.changes.some((it) => it.snapshot === index && it.snapshotTerm === indexTerm);
+  const last = listSnapshotsSinceStart(facts.server(event.server), event.at).findLast(isStored);
+  return last !== undefined && last.indexTerm > last.term;
 }
 
 /**
