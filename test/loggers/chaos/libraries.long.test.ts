@@ -38,10 +38,10 @@ test("openraft passes, and an error in one of its tasks is red", () => {
   applyDiff(`${readBlock("loggers/rust.md", "diff").join("\n")}\n`, folder);
   for (const command of readBlock("loggers/rust.md", "sh")) execute(command);
   execute("cargo add --dev --path /path/to/lockstep/loggers");
-  // In about one run of 300, openraft 0.10.2 drops its committed entries for a snapshot, and panics.
+  // In some runs, openraft 0.10.2 deletes committed entries before it stores a snapshot. It may then panic.
   for (const name of ["chaos::chaos", "network::chaos"])
     expect(run(`cargo test --lib ${name}`, folder, { LOCKSTEP_SEEDS: "1-12" }).output).toMatch(
-      /: 12 traces.*test result: ok|committed log should never be truncated/s,
+      /12 traces.*test result: ok|committed log should never be truncated|\(EntryIsStored\).*a snapshot up to.*stored a deletion of the entries from/s,
     );
 
   // The second error ends openraft's core without a panic.

@@ -122,7 +122,7 @@ test.for([
 ] as const)(
   "a snapshot of term 2 comes in term %i, and is stored in term 1",
   async ([term, name]) => {
-    const run = new DiskScript("123", { stores: ["term", "snapshots"] }).win(1, "23", 1);
+    const run = new DiskScript("123", { stores: ["term", "vote", "snapshots"] }).win(1, "23", 1);
     run.win(1, "2", 2).copy(1, "2", 2, EMPTY, [entry(2)]);
     run.receive(run.snapshot(1, 3, term, [1, 2]));
     const [row] = (await checkTraces(run.store(3, { snapshot: 1, snapshotTerm: 2 }))).rows;
