@@ -22,6 +22,6 @@ CopyMeets(IsSuch(_, _)) ==
     IN  /\ Is("write", command) /\ possible[command.request] # {}
         /\ IsSuch(machine[s].sessions[command.session], command)
 
-CopyIsSuperseded   == CopyMeets(LAMBDA session, w : w.number < session.lowestUnanswered)
+CopyIsSuperseded == CopyMeets(LAMBDA session, w : w.number < session.lowestUnanswered)
 CopyFindsNoSession == CopyMeets(LAMBDA session, w : ~session.isOpen)
 =============================================================================
