@@ -2,7 +2,7 @@
 
 import { existsSync, mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { gunzipSync } from "node:zlib";
+import { brotliDecompressSync, gunzipSync } from "node:zlib";
 import { EnvironmentError } from "./environment-error.ts";
 import { makeCacheFolder, makeFolder } from "./folders.ts";
 import { keepWhole } from "./keep-whole.ts";
@@ -10,8 +10,13 @@ import { keepWhole } from "./keep-whole.ts";
 export interface SingleFile {
   /** The names of the commands that it has. */
   readonly commands: readonly string[];
-  /** The package's files that these commands read, by their paths. Each is gzip in base64. */
-  readonly files: Readonly<Record<string, string>>;
+  /**
+   * The package's files that these commands read, by their paths. Each is gzip in base64, or null
+   * if it is among `texts`.
+   */
+  readonly files: Readonly<Record<string, string | null>>;
+  /** The small files as one JSON object, in Brotli and base64. They have much in common. */
+  readonly texts: string;
   /** Changes whenever one of those files does. */
   readonly digest: string;
 }
@@ -33,11 +38,16 @@ export function needsPackage(what: string): EnvironmentError {
   );
 }
 
+let unpackedTexts: Readonly<Record<string, string>> | undefined;
+
 /** The text of a file that is packed into the single file. */
-export function packedText({ files }: SingleFile, path: string): string {
+export function packedText({ files, texts }: SingleFile, path: string): string {
   const packed = files[path];
   if (packed === undefined) throw new RangeError(`lockstep.mjs does not include ${path}`);
-  return gunzipSync(Buffer.from(packed, "base64")).toString("utf8");
+  if (packed !== null) return gunzipSync(Buffer.from(packed, "base64")).toString("utf8");
+
+  unpackedTexts ??= JSON.parse(brotliDecompressSync(Buffer.from(texts, "base64")).toString());
+  return unpackedTexts?.[path] as string;
 }
 
 /**

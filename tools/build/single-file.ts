@@ -2,7 +2,7 @@
 import { hash } from "node:crypto";
 import { readdirSync, readFileSync } from "node:fs";
 import { basename, join, relative, resolve, sep } from "node:path";
-import { gzipSync } from "node:zlib";
+import { brotliCompressSync, constants, gzipSync } from "node:zlib";
 import type { Plugin } from "esbuild";
 import type { SingleFile } from "../../src/support/single-file.ts";
 import { listFiles } from "../../src/support/stamps.ts";
@@ -38,15 +38,26 @@ const parts: Record<string, string> = {};
 
 const pack = (content: string | Uint8Array) => gzipSync(content).toString("base64");
 
+/** Brotli makes a large script much smaller than gzip does. A higher quality slows the build. */
+function packPart(script: string): string {
+  const params = { [constants.BROTLI_PARAM_QUALITY]: 7 };
+  return brotliCompressSync(script, { params }).toString("base64");
+}
+
 function packFiles(built: Outputs): SingleFile {
   const paths = Object.entries(PACKED).flatMap(([folder, pattern]) =>
     listFiles(ROOT, folder).filter((path) => pattern.test(path)),
   );
-  const files: Record<string, string> = {};
-  for (const path of ["package.json", ...paths, ...Object.keys(built)].sort())
+  const files: Record<string, string | null> = {};
+  for (const path of paths.sort()) files[path] = null;
+  // Each check reads package.json, and must not wait for all other texts.
+  for (const path of ["package.json", ...Object.keys(built)].sort())
     files[path] = pack(built[path] ?? readFileSync(join(ROOT, path)));
-  const digest = hash("sha256", JSON.stringify(files)).slice(0, 16);
-  return { commands: Object.keys(COMMANDS), files, digest };
+
+  const readText = (path: string) => [path, readFileSync(join(ROOT, path), "utf8")];
+  const texts = packPart(JSON.stringify(Object.fromEntries(paths.map(readText))));
+  const digest = hash("sha256", JSON.stringify([files, texts])).slice(0, 16);
+  return { commands: Object.keys(COMMANDS), files, texts, digest };
 }
 
 /** The modules of options that the single file does not have. */
@@ -92,12 +103,12 @@ function readLicence(folder: string): string {
 /** @param built the files of `dist` that its commands read */
 export async function buildSingleFile(built: Outputs): Promise<string> {
   const specs = separateSpecs((name, body) => {
-    parts[name] ??= pack(body);
+    parts[name] ??= packPart(body);
     return `runPart("${name}", { runtime })`;
   });
   const program = (name: string) => bundleScript(name, { plugins: [adaptModules, specs] });
   const [check, all] = await Promise.all([program("only-check"), program("single-file")]);
-  parts.all = pack(all.code);
+  parts.all = packPart(all.code);
   // The packages of src/support/on-demand.ts.
   for (const name of ["adm-zip", "jsonc-parser"]) {
     const part = await bundle({
@@ -105,7 +116,7 @@ export async function buildSingleFile(built: Outputs): Promise<string> {
       mainFields: ["module", "main"],
       minify: true,
     });
-    parts[name] = pack(`const module = {};${part.outputFiles[0]?.text};return module.exports`);
+    parts[name] = packPart(`const module = {};${part.outputFiles[0]?.text};return module.exports`);
     all.inputs.push(...Object.keys(part.metafile.inputs));
   }
 
@@ -117,7 +128,7 @@ export async function buildSingleFile(built: Outputs): Promise<string> {
   return `#!/usr/bin/env node
 /*
 Lockstep ${JSON.parse(read("package.json")).version} in one file. Run: node lockstep.mjs --help
-tools/build/single-file.ts of Lockstep makes this file. Its data and most commands are gzip in base64.
+tools/build/single-file.ts of Lockstep makes this file. Its data and most commands are compressed, in base64.
 
 ${[read("LICENSE"), ...licences].join("\n")}*/
 import { createRequire } from "node:module";
@@ -130,7 +141,7 @@ const require = createRequire(BUNDLE_URL);
 ${read("bin/require-node.mjs")}
 // A short check spends most of its time on starting. So code is compiled only when it is needed.
 function runPart(name, names) {
-  const code = require("node:zlib").gunzipSync(Buffer.from(PARTS[name], "base64")).toString();
+  const code = require("node:zlib").brotliDecompressSync(Buffer.from(PARTS[name], "base64")).toString();
   return require("node:vm").compileFunction(code, Object.keys(names))(...Object.values(names));
 }
 

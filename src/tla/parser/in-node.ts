@@ -17,7 +17,7 @@ function wasm(name: keyof typeof WASM_FILES): Uint8Array {
   const path = locatePacked(name);
   const packed = SINGLE_FILE?.files[path];
   return gunzipSync(
-    packed === undefined
+    typeof packed !== "string"
       ? readFileSync(join(packageFolder(), path))
       : gunzipSync(Buffer.from(packed, "base64")),
   );
