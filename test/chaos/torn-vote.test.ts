@@ -17,13 +17,15 @@ function voteTwice(listWrites: (term: number, vote: string) => readonly object[]
   for (const write of listWrites(1, "n1")) disks.noteStored(voter, write);
   const isTearable = findTearable(cluster) === voter;
 
+  voter.disk.writes = 0;
   cluster.scenario = { doubter: voter };
   disks.chooseAims();
   voter.disk.noteAsked("n3", 2);
   const faults = listWrites(2, "n3").map((write) => {
+    const number = disks.numberWrite(voter);
     const fault = disks.decide(voter, { fail: false, wait: false });
     disks.noteStored(voter, write);
-    return fault;
+    return fault && `${fault} in write ${number}`;
   });
   return { isTearable, faults };
 }
@@ -33,7 +35,7 @@ test("a vote's term comes before its candidate", () => {
     voteTwice((term, vote) => [{ term, voteTerm: term - 1 }, { voteTerm: term }, { vote }]),
   ).toEqual({
     isTearable: true,
-    faults: [undefined, undefined, "crash"],
+    faults: [undefined, undefined, "crash in write 3"],
   });
 });
 

@@ -53,15 +53,17 @@ export class Disks {
     return server.isReachable ? (this.aims.get(server)?.write ?? 0) : 0;
   }
 
+  /** The number by which a replay finds the write that a server asks about now. */
+  numberWrite(server: Server): number {
+    return this.aims.get(server)?.isLasting ? server.disk.writes + 1 : this.findWrite(server);
+  }
+
   /** Decides on a write that the server has asked about. Undefined if it passes. */
   decide(server: Server, may: { fail: boolean; wait: boolean }): WriteFault | undefined {
     const cluster = this.#cluster;
     const aim = this.aims.get(server);
     const fault = server.isReachable ? aim?.strike(may) : undefined;
-    // A replay finds the write by its number.
-    if (fault === undefined && aim?.isLasting)
-      this.aims.set(server, { ...aim, write: aim.write + 1 });
-    else this.aims.delete(server);
+    if (fault !== undefined || !aim?.isLasting) this.aims.delete(server);
     if (fault === undefined) return undefined;
 
     cluster.note(`${typeof fault === "number" ? "delay" : "fail"} a write of ${server.name}`);

@@ -115,7 +115,7 @@ export class Plan {
   /** Decides on a write that a server has asked about: -1 if it fails, or else the waits before it. */
   decideWrite(server: Server, may: { fail: boolean; wait: boolean }): number {
     if (server.hasCrashed) return FAILS;
-    const write = this.#disks.findWrite(server);
+    const write = this.#disks.numberWrite(server);
     const fault = this.#disks.decide(server, may);
     if (fault === undefined) return 0;
     this.recorder.add({
