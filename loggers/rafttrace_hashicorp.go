@@ -64,7 +64,7 @@ func (node *Node) NewRaft(config *raft.Config, fsm raft.FSM, logs raft.LogStore,
 		logs, stable = node.wrapLogs(logs), ballot
 	}
 	if node.network.isOfChaos {
-		applied.repeatSnapshotEnd()
+		applied.repeatLastLines()
 	}
 	snapshots = loggedSnapshots{snapshots, applied}
 	return raft.NewRaft(config, node.wrapFSM(fsm, nil, applied), logs, stable, snapshots, node.wrapTransport(inner, nil, applied))
@@ -568,6 +568,7 @@ type appliedLog struct {
 	passed    uint64               // the last logged entry, or the end of a restored snapshot
 	committed uint64               // the highest commit index that this incarnation has sent
 	compacted map[uint64]*raft.Log // entries after `passed`, which a snapshot may have removed from the log
+	lines     map[uint64][]byte    // what it has logged, by index; nil outside a chaos test
 }
 
 func newAppliedLog(node *Node, logs raft.LogStore, snapshots raft.SnapshotStore) *appliedLog {
@@ -591,7 +592,7 @@ func (a *appliedLog) logCommand(command *raft.Log) {
 	for _, each := range slices.Backward(between) {
 		a.logEmpty(each)
 	}
-	a.node.logText("applied", a.node.life.server, appendCommand(make([]byte, 0, 64), command, "index", command.Index))
+	a.logLine(command.Index, appendCommand(make([]byte, 0, 64), command, "index", command.Index))
 	a.passed, a.compacted = command.Index, nil
 	a.logCommitted()
 }
@@ -630,7 +631,7 @@ func (a *appliedLog) logEmpty(entry *raft.Log) {
 		fields["command"] = jsonText(appendEntry(nil, entry))
 	}
 	text, _ := appendJSON(nil, fields)
-	a.node.logText("applied", a.node.life.server, text)
+	a.logLine(entry.Index, text)
 	a.passed = entry.Index
 }
 
@@ -669,23 +670,31 @@ func (a *appliedLog) skipSnapshot() {
 	}
 }
 
-// repeatSnapshotEnd logs the last entries of a sole voter's snapshot again. The plan drops what a server applies
-// after the step "unplug", but the test cuts the power a moment later. No message has those entries.
-func (a *appliedLog) repeatSnapshotEnd() {
+// repeatLastLines logs again what a sole voter's last incarnation has applied up to its snapshot. The plan drops
+// those lines after the step "unplug", but the test cuts the power a moment later. No message has those entries.
+func (a *appliedLog) repeatLastLines() {
+	a.lines = map[uint64][]byte{}
+	stored, hasRun := a.node.network.lastApplied.Swap(a.node.life.server, a)
 	newestFirst, err := a.snapshots.List()
-	if err != nil || len(newestFirst) == 0 || !a.isOfSoleVoter(a.passed, newestFirst[0].Term, newestFirst[0].Configuration) {
+	if !hasRun || err != nil || len(newestFirst) == 0 || !a.isOfSoleVoter(a.passed, newestFirst[0].Term, newestFirst[0].Configuration) {
 		return
 	}
-	var entries []*raft.Log
-	for entry := new(raft.Log); a.logs.GetLog(a.passed-uint64(len(entries)), entry) == nil; entry = new(raft.Log) {
-		entries = append(entries, entry)
+	last := stored.(*appliedLog)
+	last.mutex.Lock()
+	defer last.mutex.Unlock()
+	first := a.passed + 1
+	for last.lines[first-1] != nil {
+		first--
 	}
-	for _, entry := range slices.Backward(entries) {
-		if entry.Type == raft.LogCommand {
-			a.logCommand(entry)
-		} else {
-			a.logEmpty(entry)
-		}
+	for index := first; index <= a.passed; index++ {
+		a.node.logText("applied", a.node.life.server, last.lines[index])
+	}
+}
+
+func (a *appliedLog) logLine(index uint64, text []byte) {
+	a.node.logText("applied", a.node.life.server, text)
+	if a.lines != nil {
+		a.lines[index] = text
 	}
 }
 

@@ -49,6 +49,8 @@ type Network struct {
 	logsWrites bool
 	// By an address: the name of its server, for a library that stores addresses.
 	names sync.Map
+	// By a server: what a library's wrapper has logged as applied in its last incarnation.
+	lastApplied sync.Map
 
 	mutex   sync.Mutex
 	nodes   map[string]*Node
