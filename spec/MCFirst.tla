@@ -66,7 +66,8 @@ MaySendPartOfLog == TRUE  \* see SendsMostOfLog
 
 \* In place of SYMMETRY: servers that have done nothing are alike, so they join in this order.
 Order == <<s1, s2, s3>>
-LOCAL HasJoined(s) == currentTerm[s] > 0 \/ votedFor[s] # Nil \/ role[s] # Follower
+\* As a disjunction, this would make TLC take each step once for each disjunct that holds.
+LOCAL HasJoined(s) == ~(currentTerm[s] = 0 /\ votedFor[s] = Nil /\ role[s] = Follower)
 InTurn(s) == \A i \in 2 .. Len(Order) : s = Order[i] => HasJoined(Order[i - 1])
 
 -----------------------------------------------------------------------------
