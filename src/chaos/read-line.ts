@@ -100,8 +100,12 @@ function isVerdict(content: unknown): boolean {
   return hasFlag && !namesLog;
 }
 
-function readEntry({ term, configuration }: Fields): Entry {
-  return { term: toNumber(term), members: configuration ? readMembers(configuration) : undefined };
+function readEntry({ term, configuration, command }: Fields): Entry {
+  return {
+    term: toNumber(term),
+    command,
+    members: configuration ? readMembers(configuration) : undefined,
+  };
 }
 
 function readMembers(configuration: unknown): Members | undefined {

@@ -46,7 +46,7 @@ export class Run {
   readonly recording: Recording | undefined;
   readonly crossings = new Crossings();
   readonly mishaps: NamedLack[] = [];
-  readonly logged = { sent: 0, applied: 0 };
+  readonly logged = { sent: 0, unread: 0, applied: 0 };
   /** The step that the test is in. */
   step: Step | undefined;
   hasTakenAll = false;
@@ -156,7 +156,10 @@ export class Run {
     for (const message of sent) plan.noteSent(server, message, isAsked);
     for (const { index, command } of applied) plan.noteApplied(server, index, command);
     this.#followCuts(server, events);
-    this.logged.sent += sent.length;
+    this.logged.sent += Number(logged.sent !== undefined);
+    this.logged.unread += Number(
+      logged.sent !== undefined && sent.every(({ kind }) => kind === "other"),
+    );
     this.logged.applied += applied.length;
     this.#lastActive = server;
     return true;

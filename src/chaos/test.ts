@@ -124,7 +124,7 @@ export class ChaosTest {
   async #beginWave(): Promise<string> {
     const { settings, traces } = this.#options;
     for (const run of this.#runs.filter((it) => !it.hasTakenAll && it.mishaps.length === 0))
-      run.fail({ name: "TakesAllSteps", text: `Its function has returned ${run.place}` });
+      run.fail({ name: "TakesAllSteps", text: `Its function has ended ${run.place}` });
     const [last] = this.#runs;
     const hasLack = this.#endWave();
     const scripts = this.#search ? [await this.#search.next(last)] : await this.#choose(hasLack);

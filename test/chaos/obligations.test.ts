@@ -5,7 +5,7 @@ import { OF_TEST } from "../../src/chaos/obligations/of-test.ts";
 import { findWrongPace } from "../../src/chaos/obligations/pace.ts";
 import { review } from "../../src/chaos/obligations/standing.ts";
 import { Totals } from "../../src/chaos/obligations/totals.ts";
-import { findCommand } from "../../src/chaos/plan/command-names.ts";
+import { listCommands } from "../../src/chaos/plan/command-names.ts";
 import { readSettings } from "../../src/chaos/settings.ts";
 
 test.for([
@@ -15,10 +15,10 @@ test.for([
   [[10, 2, 99, 55], "c7"],
   ["abc7", undefined],
   ["c71", undefined],
-  ["c7 c8", undefined],
+  [{ client: "c8", text: "c7" }, "c8 c7"],
   [null, undefined],
 ] as const)("the applied value %j has the command %s", ([value, id]) => {
-  expect(findCommand(value, (it) => it === "c7" || it === "c8")).toBe(id);
+  expect(listCommands(value, (it) => it === "c7" || it === "c8").join(" ")).toBe(id ?? "");
 });
 
 test.for([

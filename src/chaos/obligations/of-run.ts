@@ -22,8 +22,8 @@ export interface RunEvidence {
   readonly plan: Plan;
   /** What has gone wrong at a certain moment, such as an error. */
   readonly mishaps: readonly NamedLack[];
-  /** How many lines of each kind the test has logged. */
-  readonly logged: { readonly sent: number; readonly applied: number };
+  /** How many lines of each kind the test has logged. `unread` counts the sent messages of no known kind. */
+  readonly logged: Readonly<Record<"sent" | "unread" | "applied", number>>;
   readonly usesNetwork: boolean;
   /** Whether an earlier run of its test has used the network. */
   readonly isWired: boolean;
@@ -102,8 +102,10 @@ function demand(run: RunEvidence, isShown: boolean, text: string): Standing {
 }
 
 function progress(name: StallName) {
-  return ({ plan: { hasRecovered, setback } }: RunEvidence): Standing => {
+  return ({ plan: { hasRecovered, setback, cluster }, logged }: RunEvidence): Standing => {
     if (hasRecovered) return SHOWN;
+    // Without a mapping, the plan has seen no leader. The check asks for one, and its trace stays usable.
+    if (logged.unread > 0 && cluster.leaderTerm < 0) return OPEN;
     if (typeof setback !== "object" || setback.name !== name) return OPEN;
     return [{ text: setback.text, server: setback.server.name }];
   };
@@ -146,8 +148,11 @@ function weighInspections(run: RunEvidence): Standing {
   return hasRecovered && run.isClosed ? [{ text }] : OPEN;
 }
 
-function weighCommands({ plan: { cluster, hasRecovered } }: RunEvidence): Standing {
+function weighCommands({ plan: { cluster, hasRecovered }, isClosed }: RunEvidence): Standing {
   const { requests } = cluster;
+  const unclear = requests.listUnshown().find(({ isUnclear }) => isUnclear);
+  const clash = `An applied value has ${unclear?.id} beside another command's name, such as the name of a client. No state has ${unclear?.id}`;
+  if (unclear !== undefined) return hasRecovered && isClosed ? [{ text: clash }] : OPEN;
   if (requests.newestShown > 0) return SHOWN;
   const [first] = requests.listUnshown();
   if (first === undefined) return NOT_OWED;
@@ -157,7 +162,9 @@ function weighCommands({ plan: { cluster, hasRecovered } }: RunEvidence): Standi
 
 function weighAnswers({ plan: { cluster, hasRecovered, isEnding } }: RunEvidence): Standing {
   const { requests } = cluster;
-  const [lost, ...others] = requests.listUnshown().filter((it) => requests.isOvertaken(it));
+  const [lost, ...others] = requests
+    .listUnshown()
+    .filter((it) => requests.isOvertaken(it) && !it.isUnclear);
   // Until each member has caught up, the server that has applied it may have logged nothing.
   if (!hasRecovered || !isEnding) return OPEN;
   if (lost?.answer === undefined) return SHOWN;
@@ -170,15 +177,14 @@ function weighAnswers({ plan: { cluster, hasRecovered, isEnding } }: RunEvidence
 
 function weighRepeats({ plan: { cluster, isEnding } }: RunEvidence): Standing {
   if (!isEnding) return OPEN;
-  const { isOrdered } = cluster.settings;
   const isOnce = cluster.isOffered("retry");
   const lacks = cluster.requests.all.filter(isShown).flatMap((request): Lack[] => {
-    const { id, tries, indexes, inState, mayBeCopied, mayBeForwarded, server } = request;
+    const { id, tries, indexes, inState, way, server } = request;
     const isTwiceInState = (inState?.count ?? 0) > 1;
     // With sessions, the log may have a command twice, and the state must not.
     if (isOnce ? !isTwiceInState : !isTwiceInState && indexes.size <= tries) return [];
-    if (!isOnce && !isOrdered && mayBeCopied && mayBeForwarded) return [];
-    const cause = !isOnce && mayBeForwarded ? "forwardedTwice" : undefined;
+    if (!isOnce && way === "repeated") return [];
+    const cause = !isOnce && way !== "direct" ? "forwardedTwice" : undefined;
     const text = `${server.name} got ${id}${tries > 1 ? " as a retry" : " once"}. ${describeRepeat(request)}`;
     return [{ text, cause, server: inState?.server.name ?? server.name }];
   });

@@ -28,6 +28,8 @@ export class Totals {
   /** The seeds with a run that has met all its obligations, or has named what it lacks. */
   decided = 0;
   starved = 0;
+  /** The events of replays that have not come. */
+  missed = 0;
   /** The seeds without such a run so far, and how often each has starved. */
   readonly undecided = new Map<number, number>();
   /** By the number of servers: whether such a run has reached its end. */
@@ -51,6 +53,7 @@ export class Totals {
   ): void {
     const { servers, requests, effects } = plan.cluster;
     this.runs++;
+    this.missed += plan.replay?.missed ?? 0;
     this.finished += Number(isMet);
     if (isMet || lacks.length > 0) {
       this.decided++;

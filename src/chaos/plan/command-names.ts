@@ -6,15 +6,15 @@ const COMMAND = /(?<![A-Za-z0-9])c\d+(?![A-Za-z0-9])/g;
 const COMMAND_IN_BYTES = /c\d+/g;
 
 /**
- * Undefined unless the value has exactly one proposed command. A whole text counts before a part of one.
+ * The proposed commands that a value may have. A client may have such a name too. A whole text counts before a part of one.
  *
  * @param isProposed whether a step has had this command
  */
-export function findCommand(
+export function listCommands(
   value: unknown,
   isProposed: (id: string) => boolean,
-): string | undefined {
-  if (typeof value === "string" && isProposed(value)) return value;
+): readonly string[] {
+  if (typeof value === "string" && isProposed(value)) return [value];
   const { texts, bytes } = listLeaves(value);
   const readings = [
     () => [...texts, ...bytes],
@@ -23,10 +23,10 @@ export function findCommand(
     () => bytes.flatMap((text) => (text.match(COMMAND_IN_BYTES) ?? []).filter(isLast(text))),
   ];
   for (const read of readings) {
-    const [id, ...others] = new Set(read().filter(isProposed));
-    if (id !== undefined) return others.length === 0 ? id : undefined;
+    const ids = new Set(read().filter(isProposed));
+    if (ids.size > 0) return [...ids];
   }
-  return undefined;
+  return [];
 }
 
 const isLast = (text: string) => (id: string) => text.endsWith(id);

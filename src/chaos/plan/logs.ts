@@ -1,5 +1,5 @@
 /** The entries that the leaders of a run have sent. An index and a term name one entry. */
-import type { Members, Message } from "./message.ts";
+import type { Entry, Members, Message } from "./message.ts";
 
 interface SentEntry {
   readonly index: number;
@@ -41,8 +41,11 @@ export class Logs {
     return this.#end?.index ?? 0;
   }
 
-  /** Takes a request with entries, when its leader sends it. */
-  add({ term: leaderTerm, index: before, indexTerm, entries, commit }: Message): void {
+  /** Takes a request with entries, when its leader sends it. @returns those that are sent for the first time */
+  add({ term: leaderTerm, index: before, indexTerm, entries, commit }: Message): readonly Entry[] {
+    const fresh = entries.filter(
+      ({ term }, at) => !this.#entries.has(`${before + 1 + at} ${term}`),
+    );
     let last = this.#entries.get(`${before} ${indexTerm}`);
     for (const [offset, { term, members }] of entries.entries()) {
       const index = before + 1 + offset;
@@ -55,7 +58,7 @@ export class Logs {
     }
 
     this.everCommitted = Math.max(this.everCommitted, commit);
-    if (leaderTerm < this.#term) return;
+    if (leaderTerm < this.#term) return fresh;
     this.#compare(before, indexTerm);
     for (const [offset, { term }] of entries.entries()) this.#compare(before + 1 + offset, term);
     const isNewLeader = leaderTerm > this.#term;
@@ -63,6 +66,7 @@ export class Logs {
     this.commit = isNewLeader ? commit : Math.max(this.commit, commit);
     this.showsCommit ||= commit > 0;
     this.#term = leaderTerm;
+    return fresh;
   }
 
   /** Takes a snapshot. A sole voter may have compacted a change before it has sent it. */

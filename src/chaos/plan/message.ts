@@ -9,6 +9,7 @@ export interface Members {
 export interface Entry {
   readonly term: number;
   readonly members: Members | undefined;
+  readonly command?: unknown;
 }
 
 export interface Message {

@@ -124,6 +124,11 @@ export class Network {
     }
   }
 
+  /** Whether a fate of this step has two copies. */
+  get repeatsSomething(): boolean {
+    return this.fates.values().some((fates) => fates.some((fate) => fate.length > 1));
+  }
+
   /** Whether the next fates of a link apply, because nothing else decides about its messages. */
   takesFates(link: Link): boolean {
     const { cut, held } = this.#published;

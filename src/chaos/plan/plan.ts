@@ -51,6 +51,9 @@ export class Plan {
   readonly #options: PlanOptions;
   readonly #disks: Disks;
   readonly #began: number;
+  readonly #leaders = new Map<number, Server>();
+  /** Undefined if the plan makes its own faults. */
+  readonly replay: Replay | undefined;
   #steps: Steps;
   #favourite: Server | undefined;
 
@@ -62,6 +65,7 @@ export class Plan {
     this.recorder = new Recorder(this.cluster.network);
     this.recovery = new Recovery(this.cluster, readSeconds);
     this.#disks = new Disks(this.cluster);
+    this.replay = options.items && new Replay(this.cluster, this.#disks, options.items);
     this.#began = readSeconds();
     this.#steps = settings.isOnlyNetwork ? disturbNetwork(this.cluster) : this.#play();
   }
@@ -81,6 +85,7 @@ export class Plan {
       network.drawFates();
       this.#disks.chooseAims();
     }
+    if (network.repeatsSomething) cluster.requests.noteRepeat();
     const changes = this.#publish();
     if (step !== undefined && network.isFaulty && !settings.isOnlyNetwork)
       this.#record(changes, step);
@@ -132,7 +137,7 @@ export class Plan {
   noteSent(server: Server, message: Message, isAsked: boolean): void {
     const { cluster, recorder } = this;
     const { logs, network, now } = cluster;
-    if (message.kind === "entries") logs.add(message);
+    if (message.kind === "entries") this.#noteAppended(server, message);
     if (message.kind === "snapshot") logs.addSnapshot(message);
     if (message.kind === "reply") server.replies++;
     cluster.usesChunks ||= message.isLastChunk === false;
@@ -163,11 +168,11 @@ export class Plan {
   }
 
   noteApplied(server: Server, index: number, command: unknown): void {
-    const { logs, requests, effects, leaderTerm } = this.cluster;
+    const { logs, requests, effects, leader } = this.cluster;
     this.recovery.calm.noteApplied(server, index);
     server.applied = Math.max(server.applied, index);
     logs.everCommitted = Math.max(logs.everCommitted, index);
-    requests.noteApplied(index, command, leaderTerm);
+    requests.noteApplied(index, command, leader);
     effects.noteApplied(server, index);
   }
 
@@ -182,16 +187,16 @@ export class Plan {
   }
 
   get #isReplaying(): boolean {
-    return this.#options.items !== undefined && this.cluster.network.isFaulty;
+    return this.replay !== undefined && this.cluster.network.isFaulty;
   }
 
   *#play(): Steps {
     const { cluster } = this;
-    const { seed, items, countLines } = this.#options;
-    if (items === undefined) {
+    const { seed, countLines } = this.#options;
+    if (this.replay === undefined) {
       yield* cluster.start(cluster.servers);
       yield* makeFaults(cluster);
-    } else yield* new Replay(cluster, this.#disks, items).steps();
+    } else yield* this.replay.steps();
 
     // A replay has drawn other numbers so far, and must have the same calm phases.
     cluster.random = new Random(scatter(seed, 3));
@@ -207,6 +212,13 @@ export class Plan {
     cluster.scenario = undefined;
     if (!this.hasRecovered) for (const server of cluster.servers) server.awaitedSince = undefined;
     yield* cluster.stop(cluster.servers);
+  }
+
+  #noteAppended(leader: Server, message: Message): void {
+    const { logs, requests } = this.cluster;
+    this.#leaders.set(message.term, leader);
+    for (const { term, command } of logs.add(message))
+      requests.noteAppended(command, this.#leaders.get(term));
   }
 
   #isStarving(): boolean {

@@ -114,7 +114,8 @@ export class Recovery {
 
     // A Raft may answer at the commit, and apply later.
     const unshown = requests.newestShown === 0 ? [] : requests.listUnshown();
-    const isKnown = () => unshown.every((it) => isShown(it) || requests.isOvertaken(it));
+    const isKnown = () =>
+      unshown.every((it) => isShown(it) || it.isUnclear || requests.isOvertaken(it));
     const late = yield* this.calm.persist(members, {
       listBehind: () => (isKnown() ? null : [cluster.leader]),
     });

@@ -25,6 +25,8 @@ const isTrigger = (item: Item): item is TriggerItem =>
   item.kind === "campaigns" || item.kind === "leads" || item.kind === "snapshots";
 
 export class Replay {
+  /** How many recorded elections and snapshots have not come. */
+  missed = 0;
   readonly #cluster: Cluster;
   readonly #disks: Disks;
   #items: Item[];
@@ -52,6 +54,7 @@ export class Replay {
       if (this.#prepare(item)) continue;
       yield* this.#take(item as StepItem);
       for (let left = LATE; left > 0 && this.#armed.length > 0; left--) yield* cluster.wait();
+      this.missed += this.#armed.length;
       this.#armed = [];
     }
   }

@@ -1,9 +1,12 @@
 /** What the clients of a run have asked, and what has become of it. */
 import type { ChangeKind, RequestKind } from "../../../trace-check/index.ts";
-import { findCommand } from "./command-names.ts";
+import { listCommands } from "./command-names.ts";
 import type { Server } from "./server.ts";
 
 export type Outcome = "answered" | "refused" | "unknown";
+
+/** How a command has first come into a log: at its own server, by a message, or by one that the plan may have repeated. */
+export type Way = "direct" | "forwarded" | "repeated";
 
 export interface Request {
   readonly id: string;
@@ -20,12 +23,12 @@ export interface Request {
   tries: number;
   /** Whether its only try was rejected, so that it must never run. */
   isRefused: boolean;
-  /** Whether the faults were on at its first try, so that a message with it may have been repeated. */
-  readonly mayBeCopied: boolean;
+  /** Undefined until a leader has appended it. */
+  way: Way | undefined;
+  /** Whether an applied value has it beside another command's name, so that it may be either. */
+  isUnclear: boolean;
   /** At its first success: who answered, and the number of the newest request. */
   answer: { readonly server: Server; readonly newest: number } | undefined;
-  /** Whether a server that did not lead, or not for long enough, may have passed it on. */
-  mayBeForwarded: boolean;
   /** The indexes at which it was applied. */
   readonly indexes: Set<number>;
   /** How often one state has it, at most, and that state's server. */
@@ -47,6 +50,8 @@ export class Requests {
   newest = 0;
   /** The number of the newest command that an applied line or a state has shown. */
   newestShown = 0;
+  /** The number of the newest request when a fate had two copies. */
+  #lastRepeated = 0;
   readonly #byId = new Map<string, Request>();
 
   get all(): readonly Request[] {
@@ -73,9 +78,9 @@ export class Requests {
       kind,
       tries: 1,
       isRefused: false,
-      mayBeCopied: network.isFaulty,
+      way: undefined,
+      isUnclear: false,
       answer: undefined,
-      mayBeForwarded: true,
       indexes: new Set(),
       inState: undefined,
     };
@@ -90,12 +95,25 @@ export class Requests {
     if (outcome === "answered") request.answer ??= { server: request.server, newest: this.newest };
   }
 
-  /** Takes an applied command, as the test has logged it. */
-  noteApplied(index: number, logged: unknown, leaderTerm: number): void {
-    const id = findCommand(logged, (it) => this.#byId.get(it)?.kind === "propose");
-    const request = id === undefined ? undefined : this.#byId.get(id);
-    if (request === undefined) return;
-    if (request.indexes.size === 0) request.mayBeForwarded = request.reign !== leaderTerm;
+  /** A message of this step may arrive twice. */
+  noteRepeat(): void {
+    this.#lastRepeated = this.newest;
+  }
+
+  /** Takes the command of a new entry, as the test has logged it. @param author the leader of its term */
+  noteAppended(logged: unknown, author: Server | undefined): void {
+    const [request, other] = this.#listNamed(logged);
+    if (request !== undefined && other === undefined) this.#noteWay(request, author);
+  }
+
+  /** Takes an applied command, as the test has logged it. @param leader the present one */
+  noteApplied(index: number, logged: unknown, leader: Server): void {
+    const named = this.#listNamed(logged);
+    const [request] = named;
+    if (named.length > 1) for (const each of named) each.isUnclear = true;
+    if (request === undefined || named.length > 1) return;
+    // A sole voter sends no entries, and those of other Rafts may be unreadable.
+    this.#noteWay(request, leader);
     request.indexes.add(index);
     this.newestShown = Math.max(this.newestShown, request.number);
   }
@@ -124,6 +142,16 @@ export class Requests {
   /** Whether a command that was proposed after its answer has been applied. Then it cannot follow. */
   isOvertaken({ answer }: Request): boolean {
     return answer !== undefined && this.newestShown > answer.newest;
+  }
+
+  #listNamed(logged: unknown): readonly Request[] {
+    const ids = listCommands(logged, (it) => this.#byId.get(it)?.kind === "propose");
+    return ids.flatMap((id) => this.#byId.get(id) ?? []);
+  }
+
+  #noteWay(request: Request, author: Server | undefined): void {
+    const sent = this.#lastRepeated >= request.number ? "repeated" : "forwarded";
+    request.way ??= author === request.server ? "direct" : sent;
   }
 }
 

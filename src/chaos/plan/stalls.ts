@@ -1,8 +1,8 @@
 /** Decides why a calm phase makes no progress: the Raft has stalled, or the machine has starved it. */
 import type { StallName } from "../../../trace-check/index.ts";
 import { counted } from "../../support/counted.ts";
+import { joined } from "../../support/text.ts";
 import type { Cluster } from "./cluster.ts";
-import { listNames } from "./network.ts";
 import type { Server } from "./server.ts";
 import type { Exchanges, Tenure, Watch } from "./watch.ts";
 
@@ -115,7 +115,7 @@ function describeSoleVoter(server: Server, waits: number): Stall {
 function describeUnrest({ now }: Cluster, { idleness, group }: Watch): Stall {
   const { since, terms, tenures, lastCandidate } = idleness;
   const what = `${counted(terms, "term")} and ${counted(tenures.length, "leader")}`;
-  const text = `${listNames(group)} could reach each other. In ${counted(now - since, "wait")}, they had ${what}, and made no progress`;
+  const text = `${joinNames(group)} could reach each other. In ${counted(now - since, "wait")}, they had ${what}, and made no progress`;
   const name = tenures.length === 0 ? "MajorityElects" : "LeaderLasts";
   return { name, server: lastCandidate ?? (group[0] as Server), text };
 }
@@ -157,7 +157,7 @@ function diagnoseElections({ idleness, group }: Watch, waits: number): Stall | t
   const { campaigns, promptCampaigns, lastCandidate } = idleness;
   const deaf = group.find((it) => (idleness.unanswered.get(it) ?? 0) >= STEADY_REQUESTS);
   if (deaf !== undefined && campaigns >= PROMPT_CAMPAIGNS) {
-    const text = `${listNames(group)} could reach each other, and elected no leader. ${deaf.name} got ${counted(idleness.unanswered.get(deaf) ?? 0, "request")} for a vote, and sent nothing`;
+    const text = `${joinNames(group)} could reach each other, and elected no leader. ${deaf.name} got ${counted(idleness.unanswered.get(deaf) ?? 0, "request")} for a vote, and sent nothing`;
     return { name: "MajorityElects", server: deaf, text };
   }
   const isPrompt = promptCampaigns >= Math.max(PROMPT_CAMPAIGNS, campaigns / 2);
@@ -165,8 +165,8 @@ function diagnoseElections({ idleness, group }: Watch, waits: number): Stall | t
   const evidence =
     campaigns === 0
       ? `Nobody campaigned in ${counted(waits, "wait")}`
-      : `All of them answered ${counted(promptCampaigns, "campaign")} at once`;
-  const text = `${listNames(group)} could reach each other, and elected no leader. ${evidence}`;
+      : `All of them answered ${counted(promptCampaigns, "campaign")} at once, and no candidate has won`;
+  const text = `${joinNames(group)} could reach each other, and elected no leader. ${evidence}`;
   return { name: "MajorityElects", server: lastCandidate ?? (group[0] as Server), text };
 }
 
@@ -199,7 +199,7 @@ function diagnoseTenure(
     const text = `${led}. ${server.name} got its entries, and applied ${applied}`;
     return { name: "FollowerApplies", server, text };
   }
-  const text = `${led}. ${listNames(watch.group)} could reach each other, and applied no new command`;
+  const text = `${led}. ${joinNames(watch.group)} could reach each other, and applied no new command`;
   return { name: "MajorityCommits", server: leader, text };
 }
 
@@ -219,4 +219,8 @@ function findFault(
   if (reach < end && !entries.has(end))
     return ["FollowerGetsEntries", `answered them, and never got entry ${end}`];
   return undefined;
+}
+
+function joinNames(servers: readonly Server[]): string {
+  return joined(servers.map(({ name }) => name));
 }

@@ -33,6 +33,8 @@ function listNotes(totals: Totals): readonly string[] {
   const hasSilentOffers = settings.offers.some((it) => !["read", "inspect", "alone"].includes(it));
   return [
     `in ${finished} of ${counted(runs, "run")}, a majority committed and served its clients, and each member caught up`,
+    totals.missed > 0 &&
+      `${counted(totals.missed, "event")} of the replay did not come, so it may have missed its situation`,
     starved > 0 && `${counted(starved, "run")} starved`,
     answers.propose + answers.read + answers.inspect > 0 && `clients saw ${seen.join(", ")}`,
     effects.size > 0 && `these steps took effect: ${[...effects].toSorted().join(", ")}`,

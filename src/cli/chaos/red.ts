@@ -87,13 +87,14 @@ function describeShort(
         ? "It has repeated"
         : "It has not repeated";
   const { count, items } = best.tape;
+  const calm = items.at(-1)?.kind === "calm" ? " The phases without faults follow." : "";
   // Each run begins with the starts of its servers.
   const steps = describeItems(
     items.filter((it, at) => at >= count || it.kind !== "start"),
     names.slice(0, count),
   );
   return [
-    `The short run has ${size(best)}${was}. ${repeat}.`,
+    `The short run has ${size(best)}${was}. ${repeat}.${calm}`,
     ...(steps.length > 0 && steps.length <= MAX_STEPS ? [`Its steps: ${steps.join("; ")}.`] : []),
   ];
 }

@@ -22,6 +22,7 @@ test("a correct Raft is green with all offers, and each takes effect", () => {
 
 const BUGS = [
   ["HasNoSessions", "retry inspect", "1", "CommandRunsOnce"],
+  ["AppendsAgain", "inspect", "1-6", "CommandRunsOnce"],
   ["ReadsAloneAtOnce", "alone read", "4", "ReadIsFresh"],
   ["DropsEarlyReads", "read", "1-3", "RequestsEnd"],
   ["IgnoresAdd", "members", "1-6", "AddWorks"],
@@ -30,7 +31,7 @@ const BUGS = [
   ["RejectsRetries", "retry", "1-6", "RetryWorks"],
 ] as const;
 
-test.for(sample(BUGS, (_, at) => at < 4))("%s with %s is red", ([raft, offers, seeds, rule]) => {
+test.for(sample(BUGS, (_, at) => at < 5))("%s with %s is red", ([raft, offers, seeds, rule]) => {
   const { status, output } = play(raft, [offers], seeds);
   expect(output).toMatch(new RegExp(`\nFAILED {2}.*\\(${rule}\\)`));
   expect(status).toBe(1);

@@ -41,6 +41,17 @@ class ReadsAloneAtOnce(Server):
         self.inspect(id) if self.voters() == [self.me] else super().read(id)
 
 
+class AppendsAgain(Server):
+    """A leader that is elected again appends its open commands once more. Nothing forwards them."""
+
+    execute = HasNoSessions.execute
+
+    def lead(self):
+        super().lead()
+        for _, command in list(self.waiting.values()):
+            self.append({"term": self.term, "command": command})
+
+
 class DropsEarlyReads(Server):
     def read(self, id):
         if self.role == "leader" and self.commit_index >= self.first_own:

@@ -60,7 +60,10 @@ export function writeDraft(draft: Draft, isAddition: boolean): string {
 export function writeBlank(blank: Blank): string {
   const { left, choices, denial, reason } = blank;
   const fitting = choices.length === 0 ? "its kind" : choices.join(" or ");
-  const comment = `${reason}. Write ${fitting} if that is right. ${describeDenial(denial)}. An example from your trace: ${writeExample(blank)}`;
+  const preVote = choices.includes("RequestVoteRequest")
+    ? ", or PreVote for a pre-vote and its reply"
+    : "";
+  const comment = `${reason}. Write ${fitting} if that is right${preVote}. ${describeDenial(denial)}. An example from your trace: ${writeExample(blank)}`;
   return `${left}=${BLANK}  # ${comment.replace(/\s/g, " ")}`;
 }
 

@@ -78,7 +78,8 @@ export const STALL_RULES = {
     reads,
     section: "5.3",
     sentence: "A leader must find the last entry in which a member's log matches its own.",
-    instead: "After a rejection, the leader should try an earlier index, or send a snapshot.",
+    instead:
+      "After a rejection, the leader should try an earlier index, or send a snapshot. If it follows a hint of the rejection, check that hint.",
   },
   SnapshotIsInstalled: {
     reads,

@@ -33,6 +33,8 @@ interface Envelope {
 
 const MAX_TEXT = 120;
 const MAX_DEPTH = 3;
+const MAX_VALUES = 3;
+const ENVELOPE = /^(id|from|to|term|preVote)$/i;
 const ERROR_FIELD = /err|reason|exception|fail/i;
 const DATA_FIELD = /^(data|command|snapshot|state|payload|id|type|from|to)$/i;
 
@@ -137,14 +139,25 @@ function nameMessage(fields: Fields, own: Fields): string {
     case "AppendEntriesResponse":
     case "InstallSnapshotResponse":
       if (fields.success === undefined) return "a reply";
-      return fields.success === true ? "an acknowledgement" : "a rejection";
+      return fields.success === true
+        ? "an acknowledgement"
+        : `a rejection${listValues(own, "number")}`;
     case "InstallSnapshotRequest":
       return `a snapshot${lastIncludedIndex === undefined ? "" : ` up to index ${lastIncludedIndex}`}`;
     case "PreVote":
-      return "a pre-vote message";
+      return `a pre-vote message${listValues(own, "boolean")}`;
     default:
       return truncate(String(fields.name ?? own.type ?? "another message"), MAX_TEXT);
   }
+}
+
+/** The user's own fields of one type, such as the hint of a rejection. */
+function listValues(own: Fields, type: "number" | "boolean"): string {
+  const values = Object.entries(own).filter(
+    ([name, it]) => typeof it === type && !ENVELOPE.test(name),
+  );
+  const words = values.slice(0, MAX_VALUES).map(([name, it]) => `${name} ${it}`);
+  return words.length === 0 ? "" : ` with ${words.join(", ")}`;
 }
 
 /** A text with blanks is for people, and so is one in a field such as `error`. */
