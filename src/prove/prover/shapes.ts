@@ -270,7 +270,14 @@ function fittedRecord(value: V.RecordValue, shapes: readonly FieldShape[], path:
     fields.set(name, { ...field, value: fitted(field.value, of, `${path}.${name}`) });
   }
   for (const name of value.fields.keys()) {
-    if (!fields.has(name)) uncovered(`the field ${name}, which Shapes does not give to ${path}`);
+    if (!fields.has(name)) uncovered(`the field ${name} of ${path}. ${adviseOnField(path)}`);
   }
   return { ...value, fields };
+}
+
+/** A declared field of a message also reaches the extensions and the traces. One in Shapes does not. */
+function adviseOnField(path: string): string {
+  return path === "messages"
+    ? "Declare it in a type invariant such as MessageTypeOK, or in Shapes"
+    : "Declare it in Shapes";
 }

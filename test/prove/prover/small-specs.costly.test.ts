@@ -204,6 +204,14 @@ test.each<[string, Definitions, string?]>([
   ["must assume ProofInit", { [THEOREM]: "Init /\\ [][Next \\/ Grows]_queue => []IsBounded" }],
   ["where v lists every variable", { [THEOREM]: "Init /\\ [][Next]_Limit => []IsBounded" }],
   ["and A belongs to the proof", { A: "TRUE", [THEOREM]: "Spec => []A", Types: "<<A>>" }],
+  [
+    "the field hint of messages. Declare it in a type invariant such as MessageTypeOK",
+    { Shapes: "queue \\in Seq(Nat) /\\ messages \\in SUBSET [term : Nat]" },
+    SPEC.replace("VARIABLE queue", "VARIABLES queue, messages").replace(
+      "queue = <<>>",
+      "queue = <<>> /\\ messages = {[term |-> 0, hint |-> 0]}",
+    ),
+  ],
   ["does not assign queue", {}, SPEC.replace("Next == Push", "Next == Push \\/ HasRoom")],
 ])("rejects: %s", async (message, more, spec) => {
   const tree = await treeOf(writeProof(more, spec));
