@@ -53,10 +53,11 @@ Fits(s, what) ==
     [] what \in {"open", "write"} -> \E command \in requests : command.type = what /\ ClientRequest(s, command)
     [] OTHER               -> Gets(s, what)
 
+\* With "= TRUE", TLC only tests Fits.  As an action, each UNCHANGED that fails would give a warning.
 RetryNext ==
   /\ at < Len(Script)
   /\ RaftWithClientsNext
-  /\ Fits(Script[at + 1].server, Script[at + 1].what)
+  /\ Fits(Script[at + 1].server, Script[at + 1].what) = TRUE
   /\ at' = at + 1
 
 RetrySpec == RaftWithClientsInit /\ at = 0 /\ [][RetryNext]_<<allVars, at>>

@@ -269,9 +269,6 @@ Consequences ==
 
 Steps == <<ServiceNext>>
 
-\* `npm start` proves this part.  It assumes the types, and the lemmas about Raft and its reads.
-ClientPart == <<ClientLemmas, ClientConsequences, Steps>>
-
 Machines == <<ServersHaveThoseMachines, ServiceIsFurthest>>
 Numbers  == <<SessionsHaveOneClient, NumbersAreCounted, TicketsAreIssued>>
 Effects  == <<Machines, WritesHaveTickets, EffectIsRemembered>>

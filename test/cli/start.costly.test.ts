@@ -96,12 +96,10 @@ test.each([
 
 test("a lost obligation about clients fails the loop, and the table has a line for it", async () => {
   const lost = { lemma: "ServiceNext", action: "Execute", arms: [], provedBy: null, steps: 1 };
-  const counts = { obligations: 9, provedByZ3: 1, cached: 0, steps: 1, seconds: 1 };
   const clientProver = async () => ({
-    ...counts,
-    theorems: [],
-    axioms: [],
-    foundHints: [],
+    edited: ["Sessions"],
+    obligations: 9,
+    seconds: 1,
     notProved: [lost],
   });
   const sizes = [3, 5];
@@ -112,7 +110,7 @@ test("a lost obligation about clients fails the loop, and the table has a line f
   expect(result.verdict).toBe("violated");
   const io = { stdout: () => {}, stderr: () => {}, env: {}, color: false };
   expect(withoutMarks(summaryText({ result, sizes, leftOut: [], seconds: 1 }, io))).toMatch(
-    /prove Linearizability --only ServiceNext:Execute\n\n✗ what clients get/,
+    /was proved: Sessions\n.*\n.*prove Linearizability --only ServiceNext:Execute\n\n✗ what clients get/,
   );
 });
 

@@ -14,6 +14,8 @@ import { ACCEPTED_FILE, acceptEdits, findHome, locateTable } from "../../tla/edi
 import { CERTIFYING_FILE } from "../../tla/edits/checker-parts.ts";
 import { findUneditedCopies } from "../../tla/edits/find-edits.ts";
 import type { Unit } from "../../tla/edits/outline.ts";
+import { CLIENT_PROOF } from "../../tla/edits/proved-text.ts";
+import type { Modules } from "../../tla/edits/uses.ts";
 import { RefusedError } from "../../tla/engine/errors.ts";
 import { readModules } from "../../tla/setup/read-modules.ts";
 import { specFolders } from "../../tla/setup/spec-folders.ts";
@@ -24,6 +26,7 @@ import { writeOut } from "../out-folder.ts";
 import { describeHints } from "../prove-report.ts";
 import { quoted } from "../quoted.ts";
 import { renewSpec } from "../renew-spec.ts";
+import { recordClientProof } from "./record-clients.ts";
 import { recountModels } from "./recount.ts";
 import { type Review, reviewEdits } from "./review-edits.ts";
 import { chooseProofs, nameUnit, runProof } from "./safety-proofs.ts";
@@ -68,9 +71,13 @@ async function proveAndAccept(
   }
 
   const { proofs, read } = chooseProofs(home, edits);
+  const proved = new Map<string, Modules>();
   for (const proof of new Set([...proofs, ...(certifies ? review.proofs : [])])) {
-    if (!(await holds(home, proof, io))) return EXIT.violated;
+    const modules = await proveOrReport(home, proof, io);
+    if (modules === null) return EXIT.violated;
+    proved.set(proof, modules);
   }
+  const ofClients = hasChecker ? await recordClientProof(home, proved.get(CLIENT_PROOF), io) : [];
 
   // This compares with accepted.json, so it comes before that is written.
   const copies = describeUneditedCopies(home, edits.edited);
@@ -89,6 +96,7 @@ async function proveAndAccept(
     ...others.map((name) => `Accepted: ${name}. ${describeBasis(name)}`),
     ...edits.removed.map((unit) => `Accepted: the removal of ${nameUnit(unit)}.`),
     ...copies,
+    ...ofClients,
     ...(review?.uncovered ?? []).map((line) => `${label}: ${line}`),
     ...(hasChecker && proofs.includes("RaftProof") ? await recountModels(io) : []),
   ];
@@ -114,12 +122,12 @@ export function describeUneditedCopies(home: string, edited: readonly Unit[]): s
   );
 }
 
-/** @returns whether the proof holds. If not, it prints the first obligation that fails. */
-async function holds(home: string, proof: string, io: CommandIo): Promise<boolean> {
+/** @returns the modules that are proved. Or null, after it has printed an obligation that fails. */
+async function proveOrReport(home: string, proof: string, io: CommandIo): Promise<Modules | null> {
   const { file, tree, z3, result } = await runProof(home, proof, io);
   for (const line of describeHints(result.foundHints)) io.stderr(`${line}\n`);
   const [first] = result.notProved;
-  if (first === undefined) return true;
+  if (first === undefined) return tree.modules;
   const step = await findBreakingStep(tree, first, z3);
   io.stdout(
     `NOT PROVED  ${claimOf(first)}\n` +
@@ -128,5 +136,5 @@ async function holds(home: string, proof: string, io: CommandIo): Promise<boolea
       "  Nothing is accepted. The edit is unsafe, or the proof needs a new lemma (docs/change-the-spec.md).\n" +
       `  To repeat: ${keepWhole(`lockstep prove ${quoted(file)} --only ${first.lemma}:${first.action}`)}\n`,
   );
-  return false;
+  return null;
 }

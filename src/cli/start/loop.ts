@@ -28,7 +28,7 @@ export interface LoopOptions {
   /** Proves Raft.tla. Absent, or with the result null: Java or z3 is missing, and it is left out. */
   readonly prover?: (() => Promise<TimedProof | null>) | undefined;
   /** Proves what clients get. Absent, or with the result null: it is left out. */
-  readonly clientProver?: (() => Promise<TimedProof | null>) | undefined;
+  readonly clientProver?: (() => Promise<ClientProof | null>) | undefined;
   /** Proves the code of Raft.tla's actions. Absent, or with the result null: it is left out. */
   readonly codeProver?: (() => Promise<CodeProof | null>) | undefined;
   /** Smoke and the simulator wait for it. They block the thread, so the server would seem silent. */
@@ -42,6 +42,11 @@ export interface TimedProof extends ProofResult {
   /** The edits of the spec that it ignores. */
   readonly unchecked?: readonly string[];
   readonly seconds: number;
+}
+
+export interface ClientProof extends Pick<TimedProof, "obligations" | "notProved" | "seconds"> {
+  /** The modules that differ from the record of the proof. Without any, the proof has not run. */
+  readonly edited: readonly string[];
 }
 
 /** An engine that checks one in `oneIn` executions. */
@@ -69,7 +74,7 @@ export interface LoopResult {
   readonly model: ModelVerdict | null;
   readonly plainModel: ModelVerdict | null;
   readonly proof: TimedProof | null;
-  readonly clientProof: TimedProof | null;
+  readonly clientProof: ClientProof | null;
   readonly code: CodeProof | null;
   readonly campaign: CampaignResult<Divergence>;
   readonly fuzzSeconds: number;

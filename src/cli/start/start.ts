@@ -1,5 +1,6 @@
 /** `lockstep start`, which is what `npm start` runs: the whole loop, and a table. */
 
+import { join } from "node:path";
 import {
   createCompiledEngine,
   createTlcEngine,
@@ -8,6 +9,7 @@ import {
 import { describeProof } from "../../prove/prover/describe-proof.ts";
 import { readProof } from "../../prove/prover/modules.ts";
 import { type ProveOptions, proofFile, prove } from "../../prove/prover/prove.ts";
+import { packageFolder } from "../../support/environment.ts";
 import { EnvironmentError } from "../../support/environment-error.ts";
 import { endingAtSignal } from "../../support/exit-on-signals.ts";
 import { withScratchFolder } from "../../support/scratch.ts";
@@ -27,7 +29,7 @@ import { PROOF_WORKERS, throwAsBadInput } from "../prove.ts";
 import { canProveCode, codeDocument } from "../prove-code.ts";
 import { tuneForSearch, tuneV8 } from "../tune-v8.ts";
 import { chooseZ3 } from "../z3.ts";
-import { proveClientPart } from "./client-part.ts";
+import { proveClients } from "./client-proof.ts";
 import {
   type Checker,
   findModel,
@@ -59,10 +61,10 @@ const HELP: Help = {
   summary: [
     "Checks everything once, and ends with a table. In a clone, npm start does this.",
     "",
-    `The compiled engine explores the model Smoke, and TLC the model Plain. z3 proves Raft.tla, the
-code of its actions, and that sessions on a safe Raft are linearizable. The implementation runs in simulated clusters of 3 and 5 servers under every
-kind of fault, and each of its steps is compared with the spec. TLC gives a second opinion on every
-50th run.`,
+    `The compiled engine explores the model Smoke, and TLC the model Plain. z3 proves Raft.tla and the
+code of its actions. It proves linearizability if that proof is not recorded for the present text.
+The implementation runs in simulated clusters of 3 and 5 servers under every kind of fault, and each
+of its steps is compared with the spec. TLC gives a second opinion on every 50th run.`,
   ],
   usages: ["lockstep start [OPTIONS]"],
   sections: [{ table: OPTIONS }],
@@ -169,8 +171,9 @@ function findProver(
     clientProver: async () => {
       const z3 = await found;
       const leaveOut = (why: string) => leftOut.push(`the proof about clients: ${why}`);
+      const home = join(packageFolder(), "spec");
       return (
-        z3 && (await proveClientPart({ z3, workers: 1 }, sany, leaveOut).catch(throwAsBadInput))
+        z3 && (await proveClients(home, { z3, workers }, sany, leaveOut).catch(throwAsBadInput))
       );
     },
     codeProver: async () => {

@@ -12,7 +12,7 @@ import { replayBySeed } from "../fuzz/options.ts";
 import { mark, styled, verdictSentence } from "../io.ts";
 import { counted, duration, markedTable, table, withCommas } from "../progress.ts";
 import { type CodeProof, codeFailures } from "../prove-code.ts";
-import type { EngineResult, LoopResult, TimedProof } from "./loop.ts";
+import type { ClientProof, EngineResult, LoopResult, TimedProof } from "./loop.ts";
 
 export interface Summary {
   readonly result: LoopResult;
@@ -112,12 +112,14 @@ function describeProof({ obligations, notProved, unchecked, seconds }: TimedProo
   return { ...stage, isGood: true, what: "Raft.tla is safe for any number of servers", counts };
 }
 
-function describeClientProof({ obligations, notProved, seconds }: TimedProof): Stage {
+function describeClientProof({ edited, obligations, notProved, seconds }: ClientProof): Stage {
   const stage = { isGood: notProved.length === 0, name: "what clients get", seconds };
   if (!stage.isGood) return { ...stage, what: "an obligation of Linearizability is not proved" };
+  if (edited.length === 0)
+    return { ...stage, what: "linearizable, by a recorded proof of this text" };
 
   const counts = `${counted(obligations, "obligation")} proved`;
-  return { ...stage, what: "on a safe Raft, each answer is proved linearizable", counts };
+  return { ...stage, what: "linearizable, proved now for your edited text", counts };
 }
 
 function describeCodeProof({ holds, functions, seconds }: CodeProof): Stage {
@@ -188,6 +190,8 @@ function problemLines({ result, sizes }: Summary, io: CommandIo): string[] {
     for (const problem of problems) add(`${name}: ${problem}`);
   for (const problem of result.proof?.unchecked ?? []) add(`the proof: ${problem}`);
   lines.push(...listLost("Raft", result.proof, io));
+  if (result.clientProof?.notProved.length)
+    add(`edited since Linearizability was proved: ${result.clientProof.edited.join(", ")}`);
   lines.push(...listLost("Linearizability", result.clientProof, io));
   const flagsToRepeat = "";
   if (result.code !== null) lines.push(...codeFailures(result.code, flagsToRepeat, io));
@@ -223,7 +227,11 @@ function problemLines({ result, sizes }: Summary, io: CommandIo): string[] {
   return lines.length === 0 ? [] : [...lines, ""];
 }
 
-function listLost(name: string, proof: TimedProof | null, io: CommandIo): string[] {
+function listLost(
+  name: string,
+  proof: Pick<TimedProof, "notProved"> | null,
+  io: CommandIo,
+): string[] {
   return (proof?.notProved ?? []).flatMap((outcome) => [
     `${mark(io, false)} not proved: ${claimOf(outcome)}`,
     ...(outcome.source === undefined ? [] : [`  ${outcome.source}`]),

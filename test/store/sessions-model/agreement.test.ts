@@ -36,6 +36,14 @@ test.for([
     "if (known !== undefined && known !== FORGOTTEN) return",
   ],
   [
+    "limitAnswers deletes an answer, and so forgets that its write has run",
+    "session.set(sequence, FORGOTTEN);",
+    `$&
+    const [lowest, ...kept] = session.list();
+    open.session = Session.of([lowest, ...kept.filter(([, answer]) => answer !== FORGOTTEN)]);`,
+  ],
+  ["limitAnswers drops too much", "if (this.#tally.characters <= KEPT_CHARACTERS) return;", ""],
+  [
     "a superseded write runs again",
     'if (sequence < this.#lowestUnanswered) return "superseded";',
     "",

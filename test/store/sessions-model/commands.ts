@@ -1,7 +1,8 @@
 /** The commands of a model-based test. Each is taken by Sessions.tla and by sessions.ts. */
 import * as fc from "fast-check";
 import { expect } from "vitest";
-import { FORGOTTEN } from "../../../src/store/kept-answers.ts";
+import { KEPT_CHARACTERS, MAX_ANSWERED_CHARACTERS } from "../../../src/store/answered-keys.ts";
+import { FORGOTTEN, LongValue } from "../../../src/store/kept-answers.ts";
 import { MAX_UNDER_WAY, type Sessions } from "../../../src/store/sessions.ts";
 import type { Value } from "../../../src/tla/engine/values.ts";
 import { Account, toArrays } from "./account.ts";
@@ -11,6 +12,14 @@ const MAX_COMMANDS = 39;
 
 /** So little that sessions are packed and unpacked all the time. */
 const HEAP_BYTES = 250;
+
+/** Two answers with this text fit. With the third, `limitAnswers` drops all but one. */
+const LONG_TEXT = new LongValue("x".repeat(MAX_ANSWERED_CHARACTERS * 0.4));
+
+const hasLongAnswer = (amount: number) => amount > 1;
+
+/** A session of `Listed` in Account.tla. */
+type Row = [id: number, lowest: number, kept: [number: number, results: number[]][]];
 
 interface Deposit {
   readonly id: number;
@@ -29,10 +38,12 @@ interface Model {
   used: number[];
   /** The newest first. */
   readonly sent: Deposit[];
+  /** The results whose answers have the long text. No two writes have the same result. */
+  readonly long: Set<number>;
 }
 
 interface Real {
-  sessions: Sessions<{ readonly balance: number }>;
+  sessions: Sessions<{ readonly balance: number; readonly value: LongValue | null }>;
   balance: number;
   /** Counts what has happened to the writes. */
   readonly note: (outcome: string) => void;
@@ -75,7 +86,7 @@ function write(model: Model, real: Real, { id, number, lowest, amount }: Deposit
   const balanceBefore = real.balance;
   const deposit = () => {
     real.balance += amount;
-    return { balance: real.balance };
+    return { balance: real.balance, value: hasLongAnswer(amount) ? LONG_TEXT : null };
   };
   const answer = real.sessions.use(id, null)?.runOnce(number, lowest, deposit) ?? "noSession";
   const isError = typeof answer === "string";
@@ -83,6 +94,32 @@ function write(model: Model, real: Real, { id, number, lowest, amount }: Deposit
 
   const results = Account.ResultsToSend(before, model.machine, entry);
   expect(isError ? [] : [answer.balance]).toEqual(toArrays(results));
+
+  if (real.balance === balanceBefore) return;
+  if (hasLongAnswer(amount)) model.long.add(real.balance);
+  real.sessions.limitAnswers();
+  dropOldestResults(model);
+}
+
+/** The module may drop any result. Ours drops the oldest, once all together are too long. */
+function dropOldestResults(model: Model): void {
+  const [, rows] = toArrays(Account.Listed(model.machine)) as [number, Row[]];
+  const oldestFirst = rows
+    .toSorted(([one], [other]) => model.used.indexOf(one) - model.used.indexOf(other))
+    .flatMap(([id, , kept]) =>
+      kept.map(([number, results]) => {
+        const isLong = results.some((result) => model.long.has(result));
+        return { id, number, length: isLong ? LONG_TEXT.length : 0 };
+      }),
+    );
+  let characters = oldestFirst.reduce((sum, { length }) => sum + length, 0);
+  if (characters <= MAX_ANSWERED_CHARACTERS) return;
+
+  for (const { id, number, length } of oldestFirst) {
+    model.machine = Account.AfterDropping(model.machine, id, number);
+    characters -= length;
+    if (characters <= KEPT_CHARACTERS) return;
+  }
 }
 
 const open = nameCommand(
@@ -118,25 +155,13 @@ const newWrite = fc
     ),
   );
 
-function withEarlierWrite(name: string, act: typeof write): fc.Arbitrary<Command> {
-  return fc.nat(3).map((age) =>
-    nameCommand(
-      `${name}(write of age ${age})`,
-      ({ sent }) => age < sent.length,
-      (model, real) => act(model, real, model.sent[age] as Deposit),
-    ),
-  );
-}
-
-/** `limitAnswers` does this to the oldest answers, once all together have millions of characters. */
-function dropResult(model: Model, real: Real, { id, number }: Deposit): void {
-  model.machine = Account.AfterDropping(model.machine, id, number);
-  markUsed(model, id);
-  const session = real.sessions.use(id, null);
-  if (session === null) return;
-  const [, ...kept] = session.list();
-  if (kept.some(([each]) => each === number)) session.set(number, FORGOTTEN);
-}
+const retry = fc.nat(3).map((age) =>
+  nameCommand(
+    `Retry(write of age ${age})`,
+    ({ sent }) => age < sent.length,
+    (model, real) => write(model, real, model.sent[age] as Deposit),
+  ),
+);
 
 /** The module takes no step for it. */
 const restoreSnapshot = nameCommand(
@@ -152,8 +177,7 @@ const restoreSnapshot = nameCommand(
 const anyCommand = fc.oneof(
   { weight: 2, arbitrary: fc.constant(open) },
   { weight: 6, arbitrary: newWrite },
-  { weight: 4, arbitrary: withEarlierWrite("Retry", write) },
-  { weight: 1, arbitrary: withEarlierWrite("DropResult", dropResult) },
+  { weight: 4, arbitrary: retry },
   { weight: 1, arbitrary: fc.constant(restoreSnapshot) },
 );
 
@@ -161,7 +185,14 @@ const anyCommand = fc.oneof(
 export function describeAgreement(Tested: typeof Sessions, note: Real["note"] = () => {}) {
   const commands = fc.commands([anyCommand], { maxCommands: MAX_COMMANDS, size: "max" });
   return fc.property(commands, (drawn) => {
-    const model: Model = { machine: Account.Start(), index: 0, opened: [], used: [], sent: [] };
+    const model: Model = {
+      machine: Account.Start(),
+      index: 0,
+      opened: [],
+      used: [],
+      sent: [],
+      long: new Set(),
+    };
     const real: Real = { sessions: new Tested(MAX_SESSIONS, HEAP_BYTES), balance: 0, note };
     fc.modelRun(() => ({ model, real }), drawn);
   });
