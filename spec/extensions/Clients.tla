@@ -7,9 +7,9 @@
 (* request from there at any time.  So requests and answers are lost,      *)
 (* repeated and late, and a client sends to any server.                    *)
 (*                                                                         *)
-(* A server has no result for a write of an expired session, and sends an  *)
-(* error.  That needs no message here: the client then gives up, as it may *)
-(* at any time.  A client that crashes gives up, and opens a new session.  *)
+(* A write of an expired session gets an error.  An earlier copy may have  *)
+(* run, so its outcome is unknown.  A client that crashes gives up, and    *)
+(* comes back as a new element of Client.                                  *)
 (*                                                                         *)
 (* `status` and `answer` of Service are the clients' own variables.        *)
 (* `state` and `possible` are history: no guard reads them.  A write takes *)
@@ -29,6 +29,7 @@ VARIABLES
   requests,    \* the commands that were sent
   opened,      \* the answers to openings, each [client, session]
   replies,     \* the answers to writes, each [session, number, result]
+  errors,      \* the answers "no such session", each [session, number]
   readReplies  \* the answers to reads, each [request, result]
 
 VARIABLES
@@ -42,7 +43,7 @@ VARIABLE
   furthest
 
 numberVars  == <<ticket, lastNumber>>
-replyVars   == <<opened, replies, readReplies>>
+replyVars   == <<opened, replies, errors, readReplies>>
 machineVars == <<executed, machine, furthest>>
 clientVars  == <<serviceVars, numberVars, requests, replyVars, machineVars>>
 raftVars    == <<vars, readVars, takenReads>>
@@ -51,7 +52,7 @@ ClientsInit ==
   /\ ServiceInit
   /\ ticket     = [r \in Request |-> [session |-> 0, number |-> 0]]
   /\ lastNumber = [c \in Client |-> [id \in SessionId |-> 0]]
-  /\ requests = {} /\ opened = {} /\ replies = {} /\ readReplies = {}
+  /\ requests = {} /\ opened = {} /\ replies = {} /\ errors = {} /\ readReplies = {}
   /\ executed   = [s \in Server |-> 0]
   /\ machine    = [s \in Server |-> FirstMachine]
   /\ takenReads = {}
@@ -98,6 +99,12 @@ ReceiveResult(w, reply) ==
   /\ Accept(w, reply.result)
   /\ OnlyTheClientKnows
 
+\* The error does not say that w has had no effect.
+ReceiveError(w, error) ==
+  /\ w \notin Read /\ ticket[w] = error
+  /\ GiveUp(w)
+  /\ OnlyTheClientKnows
+
 \* A read needs no session.  From its call on, any server may take it, any number of times.
 CallRead(r) == r \in Read /\ Call(r) /\ OnlyTheClientKnows
 
@@ -119,6 +126,7 @@ ClientStep ==
   \/ \E r \in Request : \E opening \in opened : CallWrite(opening, r)
   \/ \E r \in Request : \E lowest \in Number : SendWrite(r, lowest)
   \/ \E r \in Request : \E reply \in replies : ReceiveResult(r, reply)
+  \/ \E r \in Request : \E error \in errors : ReceiveError(r, error)
   \/ \E r \in Request : CallRead(r)
   \/ \E reply \in readReplies : ReceiveReadResult(reply)
   \/ \E r \in Request : StopWaiting(r)
@@ -148,6 +156,9 @@ Execute(s) ==
                      THEN replies \cup {[session |-> command.session, number |-> command.number, result |-> result] :
                                           result \in ResultsToSend(machine[s], after, command)}
                      ELSE replies
+      /\ errors'   = IF Is("write", command) /\ ~SessionIsOpen(machine[s].sessions[command.session])
+                     THEN errors \cup {[session |-> command.session, number |-> command.number]}
+                     ELSE errors
       /\ furthest' = IF index > furthest THEN index ELSE furthest
       /\ IF index > furthest /\ Is("write", command) /\ Runs(machine[s], command)
          THEN Effect(command.request)
@@ -157,7 +168,7 @@ Execute(s) ==
 \* s answers these reads from its state machine.
 Serve(s, served) ==
   /\ readReplies' = readReplies \cup {[request |-> r, result |-> ResultOf[machine[s].state][r]] : r \in served}
-  /\ UNCHANGED <<serviceVars, numberVars, requests, opened, replies, machineVars>>
+  /\ UNCHANGED <<serviceVars, numberVars, requests, opened, replies, errors, machineVars>>
 
 \* This goes with each step of Raft.  A server that has applied less than it has executed has
 \* restarted.  It has lost its state machine and its sessions, and begins again.

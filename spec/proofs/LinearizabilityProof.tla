@@ -237,6 +237,7 @@ Shapes ==
   /\ requests       \in SUBSET Command
   /\ opened         \in SUBSET [client : Client, session : Nat]
   /\ replies        \in SUBSET [session : Nat, number : Nat, result : Result]
+  /\ errors         \in SUBSET [session : Nat, number : Nat]
   /\ readReplies    \in SUBSET [request : Request, result : Result]
   /\ executed       \in [Server -> Nat]
   /\ machine        \in [Server -> Machine]

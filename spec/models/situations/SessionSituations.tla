@@ -24,4 +24,7 @@ CopyMeets(IsSuch(_, _)) ==
 
 CopyIsSuperseded == CopyMeets(LAMBDA session, w : w.number < session.lowestUnanswered)
 CopyFindsNoSession == CopyMeets(LAMBDA session, w : ~session.isOpen)
+
+\* The client may take the error, although its write has run.
+ErrorFollowsEffect == \E w \in Request \ Read : Waits(w) /\ ticket[w] \in errors /\ possible[w] # {}
 =============================================================================
