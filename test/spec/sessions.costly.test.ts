@@ -27,7 +27,7 @@ test("each rule has a model, and its name in chapter 8", () => {
 
 test.each([
   ["WriteHasRun", "Sessions", ["LinearizabilityProof"]],
-  ["ChosenEntries", "RaftIsReplicatedLog", ["ReplicatedLogProof"]],
+  ["ChosenEntries", "RaftIsReplicatedLog", ["ReplicatedLogProof", "LinearizabilityProof"]],
   ["MayAnswer", "RaftReads", ["RaftCompleteProof"]],
 ])("an edit of %s in %s needs the proofs %j", (name, module, proofs) => {
   expect(chooseProofs("spec", { edited: [{ name, module }], removed: [] }).proofs).toEqual(proofs);

@@ -15,8 +15,21 @@ import { chooseZ3 } from "../z3.ts";
 /** The quickest comes first. */
 const SAFETY_PROOFS = ["RaftProof", "RaftCompleteProof", "SafeRaftProof"];
 
-/** These run only for an edit of a module that no proof before them has. */
-const FURTHER_PROOFS = ["ReplicatedLogProof", "LinearizabilityProof"];
+/** These run only for an edit of a module that none of those has. */
+const FURTHER_PROOFS = [
+  "ReplicatedLogProof",
+  "LinearizabilityProof",
+  "LeasesProof",
+  "PreVoteProof",
+  "RefinementProof",
+  "ReplacementsProof",
+  "RoundTripProof",
+  "AvailabilityProof",
+  "ServerAvailabilityProof",
+];
+
+/** Each proof of `spec/proofs`. */
+export const PROOFS = [...SAFETY_PROOFS, ...FURTHER_PROOFS];
 
 type Named = Pick<Unit, "name" | "module">;
 
@@ -33,7 +46,7 @@ export function chooseProofs(
   const proofs: string[] = [];
   const read = new Set<string>();
   const covered = new Set<string>();
-  for (const proof of [...SAFETY_PROOFS, ...FURTHER_PROOFS]) {
+  for (const proof of PROOFS) {
     const modules = readModules(proof, specFolders(home));
     const counts = ({ module }: Named) =>
       modules.has(module) && (SAFETY_PROOFS.includes(proof) || !covered.has(module));
@@ -42,7 +55,7 @@ export function chooseProofs(
     const ofProof = names.filter((name) => evaluated.includes(name));
     if (ofProof.length > 0 || removed.some(counts)) proofs.push(proof);
     for (const name of ofProof) read.add(name);
-    for (const module of modules.keys()) covered.add(module);
+    if (SAFETY_PROOFS.includes(proof)) for (const module of modules.keys()) covered.add(module);
   }
   return { proofs, read };
 }
