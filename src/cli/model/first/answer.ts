@@ -106,10 +106,11 @@ export function describeAnswer(findings: Findings, context: Context): string[] {
 
 function describePass({ proof }: Findings, { allowed, limits, coverage }: Context): string[] {
   const isProved = proof !== null && proof.proved.length > 0;
+  const isSkipped = proof !== null && allowed.includes(UNPROVED);
   const except = allowed.length === 0 ? "" : ` Allowed, and not checked: ${allowed.join(", ")}.`;
   const claim = isProved
     ? `Safety is proved with your edit (${proof.proved.join(", ")}).`
-    : "Nothing is violated within the bounds.";
+    : `Nothing is violated within the bounds.${isSkipped ? " Safety is NOT PROVED with your edit." : ""}`;
   return [
     `ALL HOLDS  ${claim}${except}`,
     ...describeCoverage(coverage),
