@@ -24,6 +24,7 @@ import { listEvaluated, showUnit } from "../../tla/edits/unchecked.ts";
 import { type Modules, Uses } from "../../tla/edits/uses.ts";
 import { readModules } from "../../tla/setup/read-modules.ts";
 import { specFolders } from "../../tla/setup/spec-folders.ts";
+import { PROOFS } from "./safety-proofs.ts";
 
 /** A pass of a step trace rests on the first, and a certificate on the second. */
 const CERTIFYING_PROOFS = ["RaftCompleteProof", "SafeRaftProof"];
@@ -61,7 +62,11 @@ export function reviewEdits(home: string): Review {
   const ofChecker = listCheckerParts(home);
   const files = new Set(ofChecker.map(({ file }) => file));
   const proofs = CERTIFYING_PROOFS.map((name) => splitProof(name, folders, files));
-  const statements = [digestAxioms(folders), ...proofs.map(({ statement }) => statement)];
+  const ofCertificates = [digestAxioms(folders), ...proofs.map(({ statement }) => statement)];
+  const ofOthers = PROOFS.filter((name) => !CERTIFYING_PROOFS.includes(name)).map((name) =>
+    digestTheorems(name, folders),
+  );
+  const statements = [...ofCertificates, ...ofOthers];
   const parts = [...ofChecker, ...statements];
   const { changed, removed } = compareParts(home, parts);
 
@@ -101,13 +106,16 @@ export function reviewEdits(home: string): Review {
 
   const touched = new Set([...changed, ...removed].map(({ file }) => file));
   const isTouched = (proof: string) =>
-    touched.has(STATEMENTS) ||
+    ofCertificates.some((part) => changed.includes(part)) ||
     readModules(proof, folders)
       .keys()
       .some((module) => touched.has(`${module}.tla`));
   return {
     text: `${JSON.stringify(tabulateParts(parts), null, 2)}\n`,
-    proofs: [...CERTIFYING_PROOFS, REPLACEMENTS_PROOF].filter(isTouched),
+    proofs: [
+      ...[...CERTIFYING_PROOFS, REPLACEMENTS_PROOF].filter(isTouched),
+      ...ofOthers.filter((part) => changed.includes(part)).map(({ root }) => root),
+    ],
     uncovered: uncovered.map((part) => `${showPart(part)}. ${findGap(part)}`),
     uncoveredUnits: uncovered.flatMap(({ unit }) => unit ?? []),
     restated: statements.filter((part) => changed.includes(part)).map(({ root }) => root),
@@ -121,6 +129,18 @@ function digestAxioms(folders: readonly string[]) {
   const { units } = new Uses(readModules(root, folders));
   const digest = digestWords(units.map((unit) => unit.wholeDigest));
   return { file: STATEMENTS, name: `the axioms of ${root}`, digest, root };
+}
+
+/** What the modules of `proofs` add to a proof's claims. The other modules have their own digests. */
+function digestTheorems(root: string, folders: readonly string[]) {
+  const modules = readModules(root, folders);
+  const uses = new Uses(modules);
+  const facts = uses.units.filter(({ kind }) => kind === "theorem" || kind === "assumption");
+  const own = [...uses.reach([...facts, ...uses.find(root, ["ProofInit", "ProofNext"])])].filter(
+    ({ module }) => /(Proof|Lemmas)$/.test(module),
+  );
+  const digest = digestWords(own.map((unit) => unit.digest).sort());
+  return { file: STATEMENTS, name: `what ${root} states`, digest, root };
 }
 
 /** Compares the edited definitions of the checker with certifying.json. */

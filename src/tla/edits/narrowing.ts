@@ -30,6 +30,12 @@ function listConjuncts(tokens: Span): Span[] {
   return items;
 }
 
+/** Whether a definition is a list of `/\` with exactly this item. Spaces do not count. */
+export function hasItem(tokens: Span, item: string): boolean {
+  const squeeze = (text: string) => text.replaceAll(" ", "");
+  return listConjuncts(tokens).some((each) => squeeze(spell(each)) === squeeze(AND + item));
+}
+
 /** Whether each step of a handler has `CanReceive(m)`, so that its message was sent. */
 export function demandsReceipt(tokens: Span): boolean {
   if (spell(tokens.slice(1, 7)) !== "( s , m ) ==") return false;

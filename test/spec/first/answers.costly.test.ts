@@ -80,7 +80,7 @@ test("a new variable is a part of each state, with each number of servers", asyn
 test("an action that the edit has made needless is a note", async () => {
   editSpec(variant("a new leader appends its empty entry at once"));
 
-  const { exitCode, stdout } = await runFirst();
+  const { exitCode, stdout } = await runFirst(" --allow Edited:Lead");
 
   expect(stdout).toContain("Note: with your edit, these actions are never taken: AppendNoOp\n");
   expect(exitCode).toBe(0);

@@ -1,9 +1,11 @@
 /** What `lockstep model First` says that its proof does not cover, and when it is green. */
 import { describe, expect, test } from "vitest";
-import { findCoverage } from "../../../src/cli/model/first/coverage.ts";
+import { hasEdits } from "../../../src/cli/model/first/check-edits.ts";
+import { findCoverage, RECORDERS, RECORDING_ITEMS } from "../../../src/cli/model/first/coverage.ts";
 import { reviewEdits } from "../../../src/cli/model/review-edits.ts";
 import { describeProof } from "../../../src/prove/prover/describe-proof.ts";
 import { findUnchecked } from "../../../src/tla/edits/unchecked.ts";
+import { Uses } from "../../../src/tla/edits/uses.ts";
 import { readSpecEdits } from "../../../src/tla/model-check/first/spec-edits.ts";
 import { readModules } from "../../../src/tla/setup/read-modules.ts";
 import { specFolders } from "../../../src/tla/setup/spec-folders.ts";
@@ -21,6 +23,7 @@ function cover(edit: SpecEdit) {
   return { ...coverage, claims: coverage.changedClaims.map(({ name, kind }) => `${kind} ${name}`) };
 }
 
+const UNRECORDED = tla`reads' = [reads EXCEPT ![s] = @ \ {read}] /\ UNCHANGED answered`;
 const WEAKER = { RaftProperties: [define("LogMatching", "LogMatching == TRUE")] };
 
 test.each<[string, SpecEdit]>([
@@ -41,7 +44,28 @@ test.each<[string, SpecEdit]>([
     "history AnsweredAfter",
     { RaftReads: [define("AnsweredAfter", "AnsweredAfter(s, read) == {}")] },
   ],
+  [
+    "history Answer",
+    {
+      RaftReads: [
+        swap(
+          "answered' = AnsweredAfter(s, read)",
+          "IF lastApplied[s] < read.index THEN UNCHANGED answered ELSE answered' = AnsweredAfter(s, read)",
+        ),
+      ],
+    },
+  ],
+  [
+    "history AnswerRead",
+    { RaftReads: [within("AnswerRead", swap(tla`/\ Answer(s, read)`, tla`/\ ${UNRECORDED}`))] },
+  ],
+  [
+    "history AnswerRead",
+    { RaftReads: [extend("AnswerRead", tla`  \/ read \in reads[s] /\ ${UNRECORDED}`)] },
+  ],
   ["history Lead", { Raft: [swap("leader |-> s]}", tla`leader |-> s]} \cap {}`)] }],
+  ["theorem RaftProof", { RaftProof: [swap(tla` /\ CommittedOnMajority`, "")] }],
+  ["theorem LeasesProof", { LeasesProof: [swap(tla`ExclusiveWithMargin /\ Fresh`, "Fresh")] }],
   ["theorem Counting", { Counting: [within("LargeSetsMeet", swap("==", "== FALSE /\\"))] }],
   [
     "theorem RaftCompleteProof",
@@ -55,10 +79,30 @@ test.each<[string, SpecEdit]>([
   ...Object.entries(DESIGNS).map(([name, { safe }]): [string, SpecEdit] => [name, safe]),
   [
     "a guard beside a record",
-    { RaftReads: [within("ReadRequest", swap("= Leader", tla`= Leader /\ TRUE`))] },
+    { RaftReads: [within("AnswerRead", swap("= Leader", tla`= Leader /\ TRUE`))] },
   ],
 ])("nothing is left open by: %s", (_, edit) => {
   expect(cover(edit)).toMatchObject({ claims: [], unprovedSteps: [], unreadVariables: [] });
+});
+
+test("an edit of a theorem alone counts as an edit", async () => {
+  const read = () => readSpecEdits(specFolders(locate("spec")));
+  expect(await hasEdits(read())).toBe(false);
+  editSpec({ RaftProof: [swap(tla` /\ CommittedOnMajority`, "")] });
+
+  expect(await hasEdits(read())).toBe(true);
+});
+
+test("each definition that records history, or calls one that does, is listed", () => {
+  const { units } = new Uses(readModules("RaftComplete", specFolders(locate("spec"))));
+  const listUsing = (pattern: RegExp) =>
+    units.filter(({ words }) => pattern.test(words.join(" "))).map(({ name }) => name);
+  const writers = listUsing(/\b(elections|committed|answered) ' =/);
+
+  expect(RECORDERS).toEqual(expect.arrayContaining(writers));
+  expect(listUsing(new RegExp(tla`\b(${writers.join("|")}) \(`)).sort()).toEqual(
+    Object.keys(RECORDING_ITEMS).sort(),
+  );
 });
 
 test("a new variable is named unless a property reads it, and its name alone needs no trust", () => {
@@ -120,6 +164,7 @@ describe("the command", () => {
     expect(stdout).toMatch(/^NEEDS REVIEW .*Edited: LogMatching .*--allow Edited:LogMatching/ms);
     expect(exitCode).toBe(1);
     const accepted = await lockstep(`${FIRST} ${UNPROVED} --allow Edited:LogMatching`);
+    expect(accepted.stdout).toMatch(/^ALL HOLDS .*Safety\s+is\s+NOT\s+PROVED/ms);
     expect(accepted.exitCode).toBe(0);
   });
 

@@ -53,7 +53,7 @@ export async function checkEdits(
     proof: null,
     accepted: options.acceptedGaps,
   };
-  const needsProof = named.name === "First" && edits.edited.length + edits.removed.length > 0;
+  const needsProof = named.name === "First" && (await hasEdits(edits));
   const { coverage, proof } = await withScratchFolder("lockstep-first-", async (scratch) => {
     const random = new RandomSearch(plan.runs, {
       edits,
@@ -116,6 +116,13 @@ export async function checkEdits(
     io.stderr(NO_HARM_FOUND);
   if (answer === "holds" && edits.edited.length > 0) io.stderr(NEXT.fuzz);
   return answer === "holds" ? EXIT.holds : EXIT.violated;
+}
+
+/** An edit of a theorem counts too, although no model reads it. */
+export async function hasEdits({ edited, removed, folders: [home = ""] }: SpecEdits) {
+  if (edited.length + removed.length > 0) return true;
+  const { reviewEdits } = await import("../review-edits.ts");
+  return reviewEdits(home).restated.length > 0;
 }
 
 function readEdits(): SpecEdits {

@@ -1,5 +1,6 @@
 /** What a proof of the edited spec leaves open, even if it holds. */
 import { differsByNewActions, differsByNewVariables } from "../../../tla/edits/additions.ts";
+import { hasItem, isNarrowedAction } from "../../../tla/edits/narrowing.ts";
 import { readTokens, type Unit } from "../../../tla/edits/outline.ts";
 import { showUnit } from "../../../tla/edits/unchecked.ts";
 import { keyOf, type SpecEdits } from "../../../tla/model-check/first/spec-edits.ts";
@@ -28,15 +29,26 @@ const PROOFS = ["RaftProof", "RaftCompleteProof"];
 /** The proofs have these as lemmas. No property of safety says less if one of them does. */
 const TYPE_INVARIANT = /TypeOK|TypeInvariant/;
 
-/** The properties believe what these definitions record. Each has the text by which it does so. */
-const RECORDS: Readonly<Record<string, string>> = {
-  Lead: "elections'=elections\\cup{[term|->currentTerm[s],leader|->s]}/\\",
-  Commit: "committed'=CommittedAfter(s,index)/\\",
-  ReadRequest: "committedBefore|->Len(committed)]",
-  Answer: "answered'=AnsweredAfter(s,read)/\\",
+/** The properties believe what these definitions of the accepted spec record. */
+export const RECORDERS = [
+  "Lead",
+  "Commit",
+  "CommittedAfter",
+  "ReadRequest",
+  "Answer",
+  "AnsweredAfter",
+];
+
+/** The actions that record through one of those. Each has the item by which it does so. */
+export const RECORDING_ITEMS: Readonly<Record<string, string>> = {
+  BecomeLeader: "Lead(s)",
+  BecomeLeaderByVoters: "Lead(s)",
+  AdvanceCommitIndex: "Commit(s, index)",
+  AdvanceCommitIndexByVoters: "Commit(s, index)",
+  AnswerRead: "Answer(s, read)",
+  AnswerReadByVoters: "Answer(s, read)",
 };
-const WRITES_HISTORY = /\b(elections|committed|answered)'|committedBefore\|->/;
-const NEXT_HISTORY = ["CommittedAfter", "AnsweredAfter"];
+const WRITES_HISTORY = /\b(elections|committed|answered) '|\bcommittedBefore (\|->|=)/;
 
 /** @param restated the parts of the proof modules that state or assume something else than before */
 export function findCoverage(edits: SpecEdits, restated: readonly string[]): Coverage {
@@ -98,13 +110,14 @@ function dropKeyword({ name }: Unit): string {
   return name.slice(name.indexOf(" ") + 1);
 }
 
-function changesHistory(unit: Unit, { modules }: SpecEdits): boolean {
-  const tokens = readTokens(modules.get(unit.module)?.text ?? "", unit).map(({ text }) => text);
-  // Only two names need a space between them.
-  const text = tokens.join(" ").replace(/(?<!\w) | (?!\w)/g, "");
-  const record = RECORDS[unit.name] ?? "";
-  if (NEXT_HISTORY.includes(unit.name) || !text.includes(record)) return true;
-  return WRITES_HISTORY.test(text.replace(record, ""));
+/** An action may get other guards, while each of its steps still makes the same record. */
+function changesHistory(unit: Unit, { modules, accepted }: SpecEdits): boolean {
+  const tokens = readTokens(modules.get(unit.module)?.text ?? "", unit);
+  if (RECORDERS.includes(unit.name))
+    return !isNarrowedAction(tokens, accepted[unit.module]?.[unit.name] ?? "");
+  const item = RECORDING_ITEMS[unit.name];
+  if (item !== undefined && !hasItem(tokens, item)) return true;
+  return WRITES_HISTORY.test(tokens.map(({ text }) => text).join(" "));
 }
 
 /** Whether a list such as `ReadStep` has only gained actions, and the proofs have each as DoXxx. */
