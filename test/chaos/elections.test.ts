@@ -32,3 +32,28 @@ test.for([
 ] as const)("%s", ([, pace, latency, result]) => {
   expect(diagnose(pace, latency)).toBe(result);
 });
+
+/** Leaders follow each other, each for 250 waits. A follower gets their requests from these indexes. */
+function diagnoseLeaders(indexAt: (age: number) => number) {
+  const cluster = new Cluster(1, readSettings({ ordered: false }), () => {});
+  const { servers, leader, logs } = cluster;
+  const watch = new Watch(cluster, servers, () => cluster.now);
+  for (; ; cluster.now++) {
+    const [term, age] = [1 + Math.floor(cluster.now / 250), cluster.now % 250];
+    const request = { ...toMessage("entries"), term, index: indexAt(age) };
+    if (age === 0) logs.add({ ...request, index: 999, entries: [{ term, members: undefined }] });
+    if (age === 0) watch.noteSent(leader, { ...toMessage("campaign"), term });
+    watch.noteSent(leader, request);
+    for (const follower of cluster.others(leader)) {
+      watch.noteReceived(follower, request);
+      watch.noteSent(follower, { ...toMessage("reply"), term });
+    }
+    const result = diagnoseIdleness(cluster, watch, []);
+    if (result !== undefined) return typeof result === "string" ? result : "stalled";
+  }
+}
+
+test("a leader that repairs a long log all the time has not stalled, and one that stands still has", () => {
+  expect(diagnoseLeaders((age) => age)).toBe("starved");
+  expect(diagnoseLeaders(() => 5)).toBe("stalled");
+});

@@ -3,7 +3,7 @@ import { type Calm, findLeader, type Hindrance, VOTERS_CHANGED } from "./calm.ts
 import type { Cluster, Steps } from "./cluster.ts";
 import type { Request } from "./requests.ts";
 import type { Server } from "./server.ts";
-import { STEADY_WAITS } from "./stalls.ts";
+import { STARVED, STEADY_WAITS } from "./stalls.ts";
 
 /** In waits: the first pause after a burst in which all requests of a kind have failed. */
 const FIRST_PAUSE = 5;
@@ -42,10 +42,10 @@ export class Clients {
     if (this.steady !== undefined) return undefined;
     const [cluster, calm] = [this.#cluster, this.#calm];
     const { newest } = cluster.requests;
-    let reign = { term: Number.NaN, since: 0, nextBurst: 0 };
-    let steady: Clients["steady"];
-    let overdue: readonly Request[] = [];
+    let reigns = 0;
+    let reign = { term: Number.NaN, since: 0, nextBurst: 0, hasBurst: false };
     const isDone = () =>
+      reign.hasBurst &&
       reign.term === cluster.leaderTerm &&
       this.#listOpen(group, newest).length === 0 &&
       this.#haveAllSucceeded(newest);
@@ -54,27 +54,37 @@ export class Clients {
       const { now, leaderTerm: term } = cluster;
       const server = findLeader(cluster, group);
       if (server === undefined) return;
-      if (reign.term !== term) reign = { term, since: now, nextBurst: now };
-      const open = this.#listOpen(group, newest);
-      if (now - reign.since >= STEADY_WAITS) {
-        steady = { server, waits: now - reign.since };
-        overdue = open.filter(({ askedAt }) => now - askedAt >= STEADY_WAITS);
-      }
-      if (now < reign.nextBurst || (now > reign.since && this.#haveAllSucceeded(newest))) return;
+      // While leaders come and go, their bursts would only leave a long log to repair.
+      if (reign.term !== term)
+        reign = {
+          term,
+          since: now,
+          nextBurst: now + FIRST_PAUSE * Math.min(reigns++, 4),
+          hasBurst: false,
+        };
+      if (now < reign.nextBurst || (reign.hasBurst && this.#haveAllSucceeded(newest))) return;
       // Each pause is as long as all before it, so that the log stays short.
       reign.nextBurst = now + Math.max(FIRST_PAUSE, now - reign.since);
+      reign.hasBurst = true;
       yield* calm.burst(server);
     }.bind(this);
 
     const hindrance = yield* calm.persist(group, { listBehind: () => (isDone() ? null : []), ask });
-    const isUnserved =
-      steady !== undefined &&
-      (overdue.some((it) => !it.outcome) || !this.#haveAllSucceeded(newest));
-    if (hindrance === VOTERS_CHANGED || (hindrance !== undefined && !isUnserved)) return hindrance;
-    this.haveWaited = true;
-    if (hindrance === undefined) return undefined;
-    [this.steady, this.abandoned] = [steady, overdue.filter((it) => it.outcome === undefined)];
-    this.failedKinds = this.#listFailed(newest);
+    this.haveWaited ||= hindrance === undefined;
+    if (hindrance === undefined || hindrance === VOTERS_CHANGED) return hindrance;
+
+    // Only a leader that still leads, and has had nothing to repair, has had its chance.
+    const server = findLeader(cluster, group);
+    const waits = cluster.now - Math.max(reign.since, calm.watch?.repairedAt ?? 0);
+    const isSteady =
+      server !== undefined && reign.term === cluster.leaderTerm && waits >= STEADY_WAITS;
+    const abandoned = this.#listOpen(group, newest).filter(
+      ({ askedAt }) => cluster.now - askedAt >= STEADY_WAITS,
+    );
+    const failedKinds = this.#listFailed(newest);
+    if (!isSteady || abandoned.length + failedKinds.length === 0)
+      return cluster.settings.clock === "real" ? STARVED : hindrance;
+    Object.assign(this, { haveWaited: true, steady: { server, waits }, abandoned, failedKinds });
     return undefined;
   }
 

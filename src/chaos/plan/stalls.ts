@@ -149,8 +149,8 @@ function hasHadChances(
   return fair.length >= Math.max(FAIR_TENURES, tenures.length / 2);
 }
 
-function isSteady({ since, until, requests }: Tenure): boolean {
-  return until - since >= STEADY_WAITS && requests >= STEADY_REQUESTS;
+function isSteady({ repairedAt, until, requests }: Tenure): boolean {
+  return until - repairedAt >= STEADY_WAITS && requests >= STEADY_REQUESTS;
 }
 
 function diagnoseElections({ idleness, group }: Watch, waits: number): Stall | typeof STARVED {

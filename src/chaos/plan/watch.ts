@@ -30,6 +30,10 @@ export interface Tenure {
   readonly since: number;
   until: number;
   requests: number;
+  /** When a server has last got a request from a new place, below the end that its log had at first. */
+  repairedAt: number;
+  readonly end: number;
+  readonly places: Set<string>;
   /** When each server has got its first request. */
   readonly reached: Map<Server, number>;
   /** Those that have then sent something at once. */
@@ -86,6 +90,11 @@ export class Watch {
     return this.#readSeconds() - this.idleness.sinceSeconds;
   }
 
+  /** When the present leader has last moved on in the repair of a log. */
+  get repairedAt(): number | undefined {
+    return this.#tenure?.repairedAt;
+  }
+
   noteProgress(): void {
     this.idleness = this.#beginIdleness();
     this.#tenure = undefined;
@@ -137,8 +146,7 @@ export class Watch {
 
     const { ignored } = this.idleness;
     if (message.term >= server.term) ignored.set(server, (ignored.get(server) ?? 0) + 1);
-    if (message.term === this.#tenure?.term)
-      this.#tenure.reached.getOrInsert(server, this.#cluster.now);
+    if (message.term === this.#tenure?.term) this.#noteArrival(this.#tenure, server, index);
     const exchanges = this.exchangesOf(server);
     exchanges.requestAt = this.#cluster.now;
     const request = kind === "snapshot" ? kind : entries.length > 0 ? "entries" : "heartbeat";
@@ -153,12 +161,27 @@ export class Watch {
     this.noteProgress();
   }
 
+  /** Each new leader may repair the same stretch again. That is no progress, and no stall of that leader. */
+  #noteArrival(tenure: Tenure, server: Server, index: number): void {
+    const { now } = this.#cluster;
+    const place = `${server.number} ${index}`;
+    tenure.reached.getOrInsert(server, now);
+    if (index >= tenure.end || tenure.places.has(place)) return;
+    tenure.places.add(place);
+    tenure.repairedAt = now;
+  }
+
   #noteRequest(leader: Server, term: number): void {
     const { now } = this.#cluster;
     if (term < (this.#tenure?.term ?? 0)) return;
     if (term !== this.#tenure?.term) {
       const exchanges = { requests: 0, reached: new Map(), prompt: new Set([leader]) };
-      this.#tenure = { leader, term, since: now, until: now, ...exchanges };
+      const repair = {
+        repairedAt: now,
+        end: this.#cluster.logs.lastIndex,
+        places: new Set<string>(),
+      };
+      this.#tenure = { leader, term, since: now, until: now, ...exchanges, ...repair };
       this.idleness.tenures.push(this.#tenure);
     }
     const tenure = this.#tenure;
