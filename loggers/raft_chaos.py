@@ -21,6 +21,7 @@ import asyncio
 import collections
 import concurrent.futures
 import contextlib
+import contextvars
 import dis
 import inspect
 import json
@@ -50,6 +51,8 @@ Step.__doc__ = """What the test does next. A request has a command. "add", "remo
 # The three numbers of a server in the plan's state.
 _ASKS, _REACHABLE, _WRITE = range(3)
 _LONGEST_CALL = 120
+# The servers for which the present task has acted. If it is only one, an error of that task is its own.
+_ACTED_FOR = contextvars.ContextVar("acted_for", default=frozenset())
 
 # What time.time() gives at the start of each run in virtual time: 1 January 2030.
 _FIRST_DATE = 1_893_456_000
@@ -128,7 +131,7 @@ def join(address):
     run = ChaosRun(plan, int(fields[0]), fields[3:], fields[2] == "1")
     run._begin()
     run._ask("state")
-    report = lambda error: run.report(error, run.servers[int(fields[1])])
+    report = lambda error, _=None: run.report(error, run.servers[int(fields[1])])
     threading.excepthook = lambda ended: report(ended.exc_value)
     with contextlib.suppress(RuntimeError):
         loop = asyncio.get_running_loop()
@@ -285,7 +288,7 @@ class ChaosRun:
             if clock is not None:
                 clock.play(self, play)
             elif inspect.isawaitable(playing := play(self)):
-                _run_tasks(playing, self.report)
+                _run_tasks(playing, self)
         except (Exception, SystemExit) as error:
             self.report(error)
         finally:
@@ -350,6 +353,8 @@ class ChaosRun:
 
     def _log(self, server, event, line):
         place, asks = self._find(server), self._read_server(server, _ASKS)
+        if event not in ("received", "restarted") and server not in _ACTED_FOR.get():
+            _ACTED_FOR.set(_ACTED_FOR.get() | {server})
         is_reply = event == "sent" and self._receipts[place] > 0
         self._receipts[place] += (event == "received") - is_reply
         if event == "sent":
@@ -679,7 +684,7 @@ class _VirtualTime(contextlib.ExitStack):
         self._tell_real_call()
         try:
             if inspect.isawaitable(playing := play(run)):
-                _run_tasks(playing, run.report, lambda: self._loop)
+                _run_tasks(playing, run, lambda: self._loop)
         except _Abandoned:
             pass
         finally:
@@ -729,15 +734,22 @@ def _is_called_by_library():
     return next((name for name in names if name not in (__name__, "random")), "") in sys.stdlib_module_names
 
 
-def _run_tasks(playing, report, loop_factory=None):
+def _run_tasks(playing, run, loop_factory=None):
+    def note_failure(task):
+        """Somebody may still await the task. So its error counts only at the end, and a note marks its place."""
+        failed.append(task)
+        server, error = _find_server(task), task._exception
+        if server is not None and not any(isinstance(each, WriteFailed) for each in _split(error)):
+            run.note(server, f"a task has ended with {error!r}")
+
     async def finish():
-        _watch_tasks(asyncio.get_running_loop(), report, failed.append)
+        _watch_tasks(asyncio.get_running_loop(), run.report, note_failure)
         await playing
 
     failed = []
     asyncio.run(finish(), loop_factory=loop_factory)
     for task in failed:
-        _report_unseen(task, report)
+        _report_unseen(task, run.report)
 
 
 def _watch_tasks(loop, report, on_failure):
@@ -763,9 +775,14 @@ def _watch_tasks(loop, report, on_failure):
     loop.set_exception_handler(lambda _, context: "exception" in context and report(context["exception"]))
 
 
+def _find_server(task):
+    servers = task.get_context().get(_ACTED_FOR, ())
+    return next(iter(servers)) if len(servers) == 1 else None
+
+
 def _report_unseen(task, report):
     if task._log_traceback:
-        report(task.exception())
+        report(task.exception(), _find_server(task))
 
 
 def _require_plain(result, other):

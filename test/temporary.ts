@@ -8,9 +8,10 @@ const makeFolder = (prefix = "lockstep-test-") => mkdtempDisposableSync(join(tmp
 
 /** `test("…", ({ folder }) => …)` gets an empty folder, which is removed after that test. */
 export const test = base.extend<{ folder: string }>({
-  // biome-ignore lint/correctness/noEmptyPattern: Vitest reads the names of fixtures from this pattern.
-  folder: async ({}, use) => {
-    using folder = makeFolder();
+  folder: async ({ onTestFinished }, use) => {
+    const folder = makeFolder();
+    // Hooks run from the last to the first. So a test's own one stops its servers before this.
+    onTestFinished(() => folder.remove());
     await use(folder.path);
   },
 });

@@ -202,7 +202,7 @@ export class Run {
   /** Takes an error of the Raft. @param server undefined if the client cannot tell */
   noteError(details: string, server: Server | undefined): void {
     const last = server ? "" : `, after a line of ${this.#lastActive.name}`;
-    this.fail(describeError(details, server?.name, `That was ${this.place}${last}`));
+    this.fail(describeError(details, server?.name, `The test reported it ${this.place}${last}`));
   }
 
   /** Takes something that must not happen. Unless that is allowed, the test then only stops its servers. */

@@ -216,7 +216,7 @@ export class ChaosTest {
     for (const run of this.#runs) run.noteError(error, undefined);
     if (this.#runs.length === 0)
       this.#options.schedule.totals.mishaps.push(
-        describeError(error, undefined, "That was after the last run"),
+        describeError(error, undefined, "The test reported it after its last run"),
       );
   }
 

@@ -10,8 +10,8 @@ export interface Found {
   readonly lines: number;
 }
 
-/** A tape to play, or a new seed for a cluster of this shape. */
-export type Try = { readonly tape: Tape } | { readonly shape: Shape };
+/** A tape to play, or a new seed for a cluster of this shape. A whole replay has its calm phases. */
+export type Try = { readonly tape: Tape; readonly isWhole?: true } | { readonly shape: Shape };
 
 /** Each try gets its result back. Undefined if it was green, or red by another cause. */
 export type Tries<Result = void> = Generator<Try, Result, Found | undefined>;

@@ -112,18 +112,18 @@ export class Search {
     for (let turn = tries.next(); !turn.done && this.#hasTime(1 - LAST_SHARE);)
       turn = tries.next(yield turn.value);
 
-    // The file must be red as it is stored.
+    // The file must be red as it is stored. If it is red at its end, that run is the one to show.
     const { tape } = edits.best;
-    const tapes = repeats
-      ? [tape, pad(tape)]
-      : Array.from({ length: REAL_REPEATS }, () => pad(tape));
-    for (const [turn, each] of tapes.entries()) {
-      if (turn > 0 && !repeats && !this.#hasTime(1)) break;
+    for (const each of repeats ? [tape, pad(tape)] : []) {
       const found = yield { tape: each };
-      this.#hasRepeated = found !== undefined;
       if (found === undefined) continue;
-      edits.best = repeats ? Object.assign(found, { tape: each }) : { ...edits.best, tape: each };
+      [edits.best, this.#hasRepeated] = [Object.assign(found, { tape: each }), true];
       return;
+    }
+    edits.best = { ...edits.best, tape: pad(tape) };
+    for (let left = repeats ? 1 : REAL_REPEATS; left > 0 && !this.#hasRepeated; left--) {
+      this.#hasRepeated = (yield { tape: edits.best.tape, isWhole: true }) !== undefined;
+      if (!this.#hasTime(1)) return;
     }
   }
 
@@ -143,10 +143,16 @@ export class Search {
       return { id, name, seed: id, shape: next.shape, rates, limit };
     }
     const { chance, items, ...shape } = next.tape;
-    // In real time, a replay has other lines each time.
-    const limit = { lines: settings.clock === "real" ? Infinity : lines + SPARE_LINES, needsCalm };
+    const limit = next.isWhole ? {} : { limit: { lines: lines + SPARE_LINES, needsCalm } };
     // A test with its own clock takes its chance from the id.
-    return { id: settings.clock === "own" ? chance : id, name, seed: chance, shape, items, limit };
+    return {
+      id: settings.clock === "own" ? chance : id,
+      name,
+      seed: chance,
+      shape,
+      items,
+      ...limit,
+    };
   }
 
   /** A red run up to its red line. */

@@ -52,6 +52,16 @@ test("the bug of chaos.md gives the page's report", async () => {
   expect(await explainInFull(folder)).toContain(sentence);
 });
 
+test("the error of a task names the server for which it has acted, and a note has its place", () => {
+  const [folder, { command, raft }] = [createFolder(), EXAMPLES.python];
+  edit(folder, raft, [
+    "self.commit_index += 1",
+    "self.commit_index += 1 // (self.commit_index < 3)",
+  ]);
+  const { output } = run(command, folder, { LOCKSTEP_SEEDS: "1", LOCKSTEP_COLUMNS: "0" });
+  expect(output).toMatch(/FAILED {2}n\d had an error.*note: a task has ended with ZeroDivision/s);
+});
+
 test("servers may be processes, which the test kills", () => {
   const folder = createFolder();
   const env = { LOCKSTEP_SEEDS: "1", LOCKSTEP_TRACES: "kept" };

@@ -113,7 +113,7 @@ function readMessage(fields: Fields, own: Fields, direction: "sent" | "received"
   const remark = findRemark(own, MAX_DEPTH);
   const words = nameMessage(fields, own) + (remark ? ` "${truncate(remark, MAX_TEXT)}"` : "");
   const term = fields.term === undefined ? "" : ` (term ${fields.term})`;
-  const commit = isSent && fields.leaderCommit ? `, commit index ${fields.leaderCommit}` : "";
+  const commit = fields.leaderCommit ? `, commit index ${fields.leaderCommit}` : "";
   const isRequest = /Request$|Response$/.test(type) ? type.endsWith("Request") : undefined;
   return {
     kind: remark ? "error" : type === "InstallSnapshotRequest" ? "snapshot" : "usual",
