@@ -187,9 +187,13 @@ describe("the documents", () => {
     for (const [, name] of named) expect(stdout).toMatch(new RegExp(`^ {2}${name} `, "m"));
   });
 
-  test("README.md quotes the spec and the core as they are", () => {
+  test("README.md quotes the theorem, the spec and the core as they are", () => {
     const quotations = [...readDocument("README.md").matchAll(/^`(\S+)`\n\n```\w+\n(.+)\n```$/gm)];
-    expect(quotations.map(([, file]) => file)).toEqual(["spec/Raft.tla", "src/core/rules.ts"]);
+    expect(quotations.map(([, file]) => file)).toEqual([
+      "spec/proofs/LinearizabilityProof.tla",
+      "spec/Raft.tla",
+      "src/core/rules.ts",
+    ]);
     for (const [, file = "", line] of quotations) expect(readDocument(file)).toContain(line);
   });
 
@@ -247,7 +251,7 @@ describe("the documents", () => {
       `${add(trials, 0)} of ${add(trials, 1)} old bugs`,
     );
     expect(trials).toHaveLength(6);
-    expect(readme).toContain("found [six of ten]");
+    expect(readme).toContain("it found 6 of 10 in one library, and 2 of 10 in another");
     expect(readDocument("docs/measurements.md")).toContain("found six of ten old bugs");
   });
 

@@ -25,7 +25,8 @@ export const OPTIONS = {
   ...HINTS_OPTION,
   "exec COMMAND": "start the adapter with this command, in FOLDER",
   "timeout SECONDS": "seconds that a handler may take (5)",
-  "workers N": "cores that the stages use (all; 1 with --exec); the result is the same",
+  "workers N":
+    "cores that the stages use (all; 1 with --exec); give 1 if your processes share a file",
   "junit FILE": "write the results as JUnit XML; - is standard output",
   ...JSON_OPTION,
 };

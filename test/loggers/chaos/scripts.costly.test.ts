@@ -3,7 +3,13 @@ import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { lockstepAgain } from "../../cli/program.ts";
-import { ROOT, readDocument } from "../../docs/documents.ts";
+import {
+  ELLIPSIS,
+  firstNotPrinted,
+  type IsSame,
+  ROOT,
+  readDocument,
+} from "../../docs/documents.ts";
 import { readBlock } from "../packages/user.ts";
 import { newFolder, run } from "../wire/folder.ts";
 import { BUGS } from "./bugs.ts";
@@ -41,15 +47,20 @@ test("the test with threads passes too", () => {
   expectGreenOrStarved(run(command, createFolder(), { LOCKSTEP_SEEDS: "1" }));
 });
 
-test("the bug of chaos.md gives the page's report", async () => {
+test("the bug of chaos.md gives the report of that page, and of README.md", () => {
   const [folder, { command, raft }] = [createFolder(), EXAMPLES.python];
   edit(folder, raft, [" and is_free", ""]);
-  const { status, output } = run(command, folder, { LOCKSTEP_SEEDS: "1-12" });
+  // The search for a shorter run ends by itself, so a busy machine finds the same one.
+  const env = { LOCKSTEP_SEEDS: "1-12", LOCKSTEP_SHRINK: "10m", LOCKSTEP_COLUMNS: "" };
+  const { status, output } = run(command, folder, env);
   expect(status).toBe(1);
-  expect(output).toContain("(VoteIsFree)");
-  const rule = readBlock("docs/chaos.md", "text").find((it) => it.includes("why not"));
-  const sentence = /A server.*?\./.exec(rule ?? "")?.[0];
-  expect(await explainInFull(folder)).toContain(sentence);
+  const printed = output.split("\n").map((line) => line.replace(/^E {7}/, ""));
+  const isShown: IsSame = (shown, line) =>
+    new RegExp(`^${shown.split(ELLIPSIS).map(RegExp.escape).join(".*")}$`).test(line);
+  for (const page of ["docs/chaos.md", "README.md"]) {
+    const shown = [ELLIPSIS, ...readBlock(page, "text"), ELLIPSIS];
+    expect(firstNotPrinted(shown, printed, isShown), `${page}\n${output}`).toBeNull();
+  }
 });
 
 test("the error of a task names the server for which it has acted, and a note has its place", () => {
