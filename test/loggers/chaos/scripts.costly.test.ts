@@ -51,7 +51,7 @@ test("the bug of chaos.md gives the report of that page, and of README.md", () =
   const [folder, { command, raft }] = [createFolder(), EXAMPLES.python];
   edit(folder, raft, [" and is_free", ""]);
   // The search for a shorter run ends by itself, so a busy machine finds the same one.
-  const env = { LOCKSTEP_SEEDS: "1-12", LOCKSTEP_SHRINK: "10m", LOCKSTEP_COLUMNS: "" };
+  const env = { LOCKSTEP_SEEDS: "1-12", LOCKSTEP_SHRINK: "10m", LOCKSTEP_COLUMNS: "0" };
   const { status, output } = run(command, folder, env);
   expect(status).toBe(1);
   const printed = output.split("\n").map((line) => line.replace(/^E {7}/, ""));
