@@ -1,6 +1,8 @@
 /** The manual is short, and its guides use the words of its glossary. */
+import { readdirSync } from "node:fs";
+import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { MANUAL, readDocument } from "./documents.ts";
+import { MANUAL, ROOT, readDocument } from "./documents.ts";
 
 const GUIDES = ["install", "chaos", "models", "fuzz", "record", "ci", "verdicts", "theorems"];
 
@@ -17,6 +19,12 @@ test("the manual has at most 26 written pages, with 52,000 words", () => {
   const written = MANUAL.filter((page) => !page.startsWith("docs/reference/"));
   expect(written.length).toBeLessThanOrEqual(26);
   expect(countWords(written.map(readDocument).join("\n"))).toBeLessThanOrEqual(52_000);
+});
+
+test("the pages of the loggers have at most 8,000 words", () => {
+  const pages = readdirSync(join(ROOT, "loggers")).filter((name) => name.endsWith(".md"));
+  const text = pages.map((name) => readDocument(`loggers/${name}`)).join("\n");
+  expect(countWords(text)).toBeLessThanOrEqual(8000);
 });
 
 test("a new user reads at most 3,000 words until a red chaos test is explained", () => {
