@@ -9,6 +9,7 @@ export type { Note } from "./read/files/note.ts";
 export { hasTraceExtension, isTraceInFolder } from "./read/files/recognize.ts";
 export { incompleteGzipNotice, invalidGzip, type Source } from "./read/files/source.ts";
 export {
+  ANSWER,
   IS_OF_ETCD,
   type MalformedTrace,
   malformedBy,
@@ -29,3 +30,4 @@ export type { Divergence, Value } from "./search/steps/engine.ts";
 export { plainRows, plainValue } from "./search/steps/plain-values.ts";
 export { divergenceOf } from "./search/steps/verdict.ts";
 export { type Operators, TraceWalk } from "./search/steps/walk.ts";
+export type { Answer } from "./verdict/question.ts";

@@ -1,8 +1,9 @@
 /** The step that builds the page of `lockstep explore`, as one self-contained file. */
-import { readdirSync, readFileSync } from "node:fs";
-import { join } from "node:path";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { join, posix } from "node:path";
 import { gzipSync } from "node:zlib";
 import type { BuildOptions, OnLoadResult, OutputFile, Plugin } from "esbuild";
+import { isManualPage } from "../../src/teach/explorer/page/book/manual-pages.ts";
 import { GRAMMAR_PACKAGE, locatePacked, WASM_FILES } from "../../src/tla/parser/wasm-files.ts";
 import { bundle } from "./bundle.ts";
 import { finish, listSources, ROOT, read } from "./prepare.ts";
@@ -24,20 +25,28 @@ const MODULES = {
   models: "ForgottenRules ForgottenSnapshotRules ForgottenReadRules ForgottenMembershipRules",
 };
 
-/** The files of the manual, by their paths in the package. */
-export const MANUAL = [
-  "README.md",
-  ...["docs", "docs/reference"].flatMap((folder) =>
-    readdirSync(join(ROOT, folder))
-      .filter((name) => /\.(md|svg)$/.test(name))
-      .sort()
-      .map((name) => `${folder}/${name}`),
-  ),
-  ...["README", "go", "java", "rust", "cpp", "record-etcd"].map((name) => `loggers/${name}.md`),
-];
-
 /** The book, which the page shows together with the lessons. */
 export const BOOK = join(ROOT, "docs", "book");
+
+/** The files of the manual, by their paths in the package. */
+export const MANUAL = listManual();
+
+/** The pages that links lead to from the README and the book, and the pictures that they show. */
+function listManual(): readonly string[] {
+  const chapters = readdirSync(BOOK).filter((name) => name.endsWith(".md"));
+  const found = new Set(["README.md", ...chapters.map((name) => `docs/book/${name}`)]);
+  // This loop also visits what it adds.
+  for (const page of found) {
+    const links = page.endsWith(".md") ? read(page).matchAll(/\]\(([^)#\s]+)/g) : [];
+    for (const [, target = ""] of links) {
+      const path = posix.join(posix.dirname(page), target);
+      // The tests report a link to a missing file.
+      if ((isManualPage(path) || path.endsWith(".svg")) && existsSync(join(ROOT, path)))
+        found.add(path);
+    }
+  }
+  return [...found].filter((path) => !path.startsWith("docs/book/")).sort();
+}
 
 /** The traces outside the book's folder that its commands check. */
 const BOOK_TRACES = ["spec/examples/election.ndjson", "docs/examples/votes-twice.ndjson"];

@@ -390,7 +390,13 @@ export class Check {
     });
     if (part.lines !== undefined) onCertificate?.(part.lines());
     if (checked !== undefined)
-      onVerdict?.({ ...checked, explanation, certificates: part.counts, allow: row.allow ?? [] });
+      onVerdict?.({
+        ...checked,
+        explanation,
+        certificates: part.counts,
+        row,
+        allow: row.allow ?? [],
+      });
     onProgress?.(this.tally.traces, this.tally.events);
   }
 

@@ -5,6 +5,7 @@ import type { Section } from "../read/files/sections.ts";
 import type { LoadedTrace } from "../read/files/traces.ts";
 import type { Explanation } from "../report/explain/explain.ts";
 import type { Words } from "../report/explain/meanings.ts";
+import type { TraceRow } from "../report/formats/rows.ts";
 import type { CallChecker } from "../search/calls/checker.ts";
 import type { OnStage } from "../search/feed.ts";
 import type { Engine, Verdict } from "../search/steps/engine.ts";
@@ -56,6 +57,8 @@ export interface CheckedTrace {
   };
   /** Whether it is certified, and what was unread. */
   readonly certificates?: CertifiedPart["counts"];
+  /** Its row among those of `checkPaths`. */
+  readonly row?: TraceRow;
   /** The assumptions and causes that `--allow` or its header accepts. */
   readonly allow?: readonly string[];
 }

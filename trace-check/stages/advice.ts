@@ -76,7 +76,8 @@ function applyAnswer(options: CommandOptions, answer: Answer): CommandOptions {
   };
 }
 
-function keepsEvidence({ read = [] }: Answer): boolean {
+/** Whether an answer leaves no logged value out of the check. */
+export function keepsEvidence({ read = [] }: Answer): boolean {
   return !read.map(requireRule).some(isIgnoring);
 }
 

@@ -5,11 +5,17 @@ import { TraceFormatError } from "../../src/trace/error.ts";
 import { UNENDED_STEP } from "../kernel/read/forms.ts";
 import { parseRecord, TRACE_FILTER } from "../read/files/logs.ts";
 import type { Section } from "../read/files/sections.ts";
-import { type MalformedTrace, malformedBy, NeedsUnpacking } from "../read/files/traces.ts";
+import { ANSWER, type MalformedTrace, malformedBy, NeedsUnpacking } from "../read/files/traces.ts";
 import { runAsync } from "../read/files/work.ts";
 import { quoteWord } from "../report/explain/text.ts";
 import { Question } from "../verdict/question.ts";
-import { type CommandOptions, findNextCommand, listFiles, writeCommand } from "./advice.ts";
+import {
+  type CommandOptions,
+  findNextCommand,
+  keepsEvidence,
+  listFiles,
+  writeCommand,
+} from "./advice.ts";
 import { decideExecution } from "./stages.ts";
 
 const MAX_LINE_LENGTH = 300;
@@ -26,7 +32,7 @@ export async function completeQuestion(
   if (!(error instanceof TraceFormatError)) return {};
 
   const question: Partial<Question> = error instanceof Question ? error : {};
-  const { atStake, rulesAtStake } = question;
+  const { atStake, rulesAtStake, answer } = question;
   const logged = await findLine(sections, error);
   const isOther = isOtherRecord(error, logged);
   const command = await runAsync(findNextCommand(error, sections, options, decideExecution));
@@ -35,6 +41,7 @@ export async function completeQuestion(
     ...(atStake !== undefined && { atStake }),
     ...(rulesAtStake !== undefined && { rulesAtStake }),
     command: command ?? writeCommand(listFiles(sections), { ...options, proposalFile: undefined }),
+    ...(command !== null && answer && keepsEvidence(answer) && { [ANSWER]: answer }),
     ...(command === null && !isOther && { repeats: true }),
     ...(logged?.includes(UNENDED.problem) && malformedBy(new Question(error, UNENDED), error.file)),
     ...(isOther && askToFilter(error, sections, options)),

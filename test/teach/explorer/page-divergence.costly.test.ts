@@ -41,10 +41,7 @@ describe.skipIf(CHROMIUM === null)(
       await input.setInputFiles(valid);
       await page.locator(".banner").getByText("every one a step of the spec").waitFor();
       await input.setInputFiles(join(SPEC, "data/rules.json"));
-      await page
-        .locator(".banner.note")
-        .getByText(/rules\.json:1/)
-        .waitFor();
+      await page.locator(".banner", { hasText: "NO VERDICT rules.json" }).waitFor();
     });
 
     test("with a rule forgotten by the code alone, spec and code diverge", async () => {

@@ -41,6 +41,20 @@ describe.skipIf(CHROMIUM === null)(`a lecture in Chromium${WITHOUT_CHROMIUM}`, (
     expect(await verdicts.count()).toBe(0);
   });
 
+  test("the switch also hides the results of a page that is no chapter", async () => {
+    const page = await chromium.open("#book=writes.md");
+    const verdicts = page.locator("pre", { hasText: "is violated" });
+    await verdicts.first().waitFor();
+    await findSwitch(page).check();
+    onTestFinished(() => findSwitch(page).uncheck());
+    await page.getByRole("button", { name: "Show the result" }).waitFor();
+    expect(await page.locator("main").textContent()).not.toContain("violated");
+
+    await page.getByRole("button", { name: "Show the result" }).click();
+    await verdicts.first().waitFor();
+    expect(await verdicts.count()).toBe(1);
+  });
+
   test("a seed gives its sheet, and the answers print apart", async () => {
     const page = await chromium.open("#book=sheets.md&seed=7");
     const expectLogs = async (seed: number) => {

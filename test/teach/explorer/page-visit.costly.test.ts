@@ -46,7 +46,7 @@ describe.skipIf(CHROMIUM === null)(`a visit of the site in Chromium${WITHOUT_CHR
 
     await dropTrace(page, "not JSON\n");
 
-    await bannerWith(page, "run.ndjson:1").waitFor();
+    await bannerWith(page, "NO VERDICT run.ndjson").waitFor();
     expect(await page.locator("body").innerText()).not.toContain("PASSED");
   });
 
@@ -76,6 +76,55 @@ describe.skipIf(CHROMIUM === null)(`a visit of the site in Chromium${WITHOUT_CHR
     await page.locator(".lesson", { hasText: "Figure 8, with the rule" }).waitFor();
 
     expect(page.url()).toBe(address);
+  });
+
+  test("Back leads from a lesson and from a new cluster to the reader's own run", async () => {
+    const page = await chromium.openAt(PAGE_URL);
+    await page.evaluate(() => location.assign("#n=3"));
+    await page.locator(".app").waitFor();
+    await page.keyboard.press("r");
+    const run = page.getByText("step 10 of 10");
+    await run.waitFor();
+    const logs = await page.locator(".logs").innerText();
+
+    await press(page, "Lessons");
+    await page.getByRole("button", { name: /^A split vote/ }).click();
+    await page.locator(".lesson").waitFor();
+    await page.goBack();
+    await run.waitFor();
+    await page.getByLabel("Begin a new cluster").selectOption("5");
+    await page.locator("[data-server=s5]").waitFor();
+    await page.goBack();
+
+    await run.waitFor();
+    expect(await page.locator(".logs").innerText()).toBe(logs);
+    await page.goBack();
+    await page.locator("main.front").waitFor();
+  });
+
+  test("a link and a result of the search lead to their section a second time", async () => {
+    const page = await chromium.open("#manual");
+    const search = async () => {
+      await page.getByRole("searchbox").fill("Z3 wheel");
+      await page.locator("search").getByRole("link").first().click();
+    };
+    const heading = page.getByRole("heading", { name: "Which z3 runs" });
+    const isInView = () =>
+      heading.evaluate((it) => {
+        const { top } = it.getBoundingClientRect();
+        return top > -1 && top < innerHeight;
+      });
+    const followLink = () =>
+      page.evaluate(() => {
+        const link = Object.assign(document.createElement("a"), { href: location.hash });
+        document.querySelector("main")?.appendChild(link).click();
+      });
+    for (const follow of [search, search, followLink]) {
+      await follow();
+      await expect.poll(isInView, { timeout: 100_000 }).toBe(true);
+      await page.evaluate(() => scrollTo(0, 0));
+      expect(await isInView()).toBe(false);
+    }
   });
 
   test("the front page opens a trace, and Back leads to it again", async () => {

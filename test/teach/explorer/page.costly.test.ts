@@ -137,10 +137,10 @@ describe.skipIf(CHROMIUM === null)(`the page in Chromium${WITHOUT_CHROMIUM}`, ()
     await page.locator(".banner").getByText("every one a step of the spec").waitFor();
     const examples = ["election.ndjson", "replication.ndjson"];
     await input.setInputFiles(examples.map((name) => join(SPEC, "examples", name)));
-    await page.locator(".banner.note").getByText("Of 2 traces").waitFor();
+    await page.getByText("2 traces: 2 passed").waitFor();
     const buffer = Buffer.from([0x89, 0x50, 0x4e, 0x47, 0x0d, 0x0a, 0x1a, 0x0a, 0x00, 0xff]);
     await input.setInputFiles({ name: "photo.png", mimeType: "image/png", buffer });
-    await page.locator(".banner.note").getByText("photo.png:1: the line is not UTF-8").waitFor();
+    await page.locator(".questions").getByText("This is no trace.").waitFor();
   });
 
   test("a malformed trace gets no headline of a pass, and the checker's own cause", async () => {
@@ -154,13 +154,14 @@ describe.skipIf(CHROMIUM === null)(`the page in Chromium${WITHOUT_CHROMIUM}`, ()
     const good = readFileSync(join(SPEC, "examples", "election.ndjson"), "utf8");
     const cut = good.split("\n").with(8, "junk").join("\n");
     await input.setInputFiles(fileOf("cut.ndjson", cut));
-    await page.locator(".banner").getByText("no verdict, because a trace is malformed").waitFor();
+    await page.locator(".banner").getByText("The steps before the error are shown").waitFor();
+    expect(await page.locator(".banner").innerText()).toMatch(/^NO VERDICT cut\.ndjson/);
+    expect(await page.locator(".property-button").count()).toBe(0);
     const byHandler = readFileSync(join(SPEC, "../docs/examples/votes-twice.ndjson"), "utf8");
     const damaged = fileOf("damaged.ndjson", `${byHandler}junk\njunk\n`);
     await input.setInputFiles([fileOf("good.ndjson", good), damaged]);
-    const note = page.locator(".banner.note").filter({ hasText: "Of 2 traces" });
-    expect(await note.innerText()).toMatch(/damaged\.ndjson:6: .*JSON/);
-    expect(await page.locator(".banner:not(.note)").innerText()).toContain("no verdict");
+    await page.locator(".banner", { hasText: "NO VERDICT damaged.ndjson" }).waitFor();
+    expect(await page.locator(".questions").innerText()).toMatch(/damaged\.ndjson:6\s.*JSON/s);
   });
 
   test("every form that the check reads can be opened", async () => {
@@ -250,6 +251,30 @@ describe.skipIf(CHROMIUM === null)(`the page in Chromium${WITHOUT_CHROMIUM}`, ()
     await page.getByRole("button", { name: "s2 Timeout" }).click();
     await page.getByText(/the branch from step/).click();
     await page.getByText("step 2 of 4").waitFor();
+  });
+
+  test("the requests of two timeouts name their terms", async () => {
+    page = await chromium.open("#n=3&s=T1.T1");
+    const request = page.getByRole("button", { name: "s2 HandleRequestVoteRequest from s1" });
+    expect(await request.allInnerTexts()).toEqual([
+      expect.stringMatching(/in term 1$/),
+      expect.stringMatching(/in term 2$/),
+    ]);
+    const labels = await page.locator(".stage .message text").allTextContents();
+    expect(labels.toSorted()).toEqual(["vote? t1", "vote? t1", "vote? t2", "vote? t2"]);
+  });
+
+  test("a partition has only the servers of its cluster", async () => {
+    page = await chromium.open("#n=5");
+    await page.getByText("Partition the network", { exact: true }).click();
+    await page.getByRole("checkbox", { name: "s5" }).check();
+    await page.getByLabel("Begin a new cluster").selectOption("3");
+    await page.getByRole("checkbox", { name: "s5" }).waitFor({ state: "detached" });
+    const split = page.getByRole("button", { name: "Split" });
+    expect(await split.isDisabled()).toBe(true);
+    await page.getByRole("checkbox", { name: "s1" }).check();
+    await split.click();
+    expect(await page.getByText("Partition: ").first().innerText()).toBe("Partition: s1 ┃ s2 s3");
   });
 
   test("is one file, with book, manual and checker, that makes no request", async () => {

@@ -23,6 +23,8 @@ export const PAGE_URL: string = pathToFileURL(PAGE).href;
 
 const WIDE = { width: 1440, height: 900 };
 
+export const PHONE = { width: 390, height: 844 };
+
 /** Shows another execution as a link does, whatever was done on the page before. */
 function resetAndShow(hash: string): void {
   for (const each of document.querySelectorAll("details[open]")) each.removeAttribute("open");

@@ -59,6 +59,9 @@ export interface LoadedTrace {
 /** Marks the report of a `TraceOfEtcd`. As a symbol, it stays out of the JSON report. */
 export const IS_OF_ETCD = Symbol("a trace of etcd's raft");
 
+/** The key of the options that probably answer a question. It stays out of the JSON report too. */
+export const ANSWER = Symbol("the likely answer");
+
 /** A file that is not a valid trace: where the error is, what is wrong, and what to do. */
 export interface MalformedTrace {
   readonly file: string;
@@ -89,6 +92,8 @@ export interface MalformedTrace {
   readonly isQuiet?: true;
   /** @internal */
   readonly [IS_OF_ETCD]?: true;
+  /** @internal */
+  readonly [ANSWER]?: { readonly read?: readonly string[]; readonly lateStart?: true };
 }
 
 /** The error for a trace of etcd's raft that is read as one of ours. */

@@ -43,6 +43,8 @@ export interface Recording {
   readonly explanation: Explanation | null;
   /** The verdict of a check in which no call fails, as a sentence. */
   readonly verdict?: string;
+  /** Whether that verdict is PASSED. */
+  readonly hasPassed?: boolean;
   /** From the fuzzer, in place of `explanation`: what is wrong after the last call. */
   readonly failure?: { readonly title: string; readonly lines: readonly string[] };
 }

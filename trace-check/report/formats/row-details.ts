@@ -45,7 +45,8 @@ export interface RowGroup {
   readonly rows: DetailedRow[];
 }
 
-const ORDER = ["FAILED", "NO VERDICT", "UNCERTIFIED", "NOTHING TO CHECK", "PASSED"];
+/** The verdicts, the worst first. */
+export const ORDER = ["FAILED", "NO VERDICT", "UNCERTIFIED", "NOTHING TO CHECK", "PASSED"];
 
 /** The groups that turn the run red come first.  */
 export function groupRows(result: CheckResult): readonly RowGroup[] {
@@ -86,7 +87,7 @@ function classifyRow({ causes, malformed: [fault] }: DetailedRow): string {
 }
 
 /** Of a question it has the first sentence, because the others have places and details. */
-function describeCause({ verdict, causes }: TraceRow): string {
+export function describeCause({ verdict, causes }: TraceRow): string {
   const [name = ""] = nameCauses(causes);
   const sentence = causes[0]?.text.split(". ", 1)[0] ?? "";
   if (verdict === "FAILED") return name;

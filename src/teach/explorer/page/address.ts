@@ -9,9 +9,10 @@ import { RecordedPath } from "../model/recorded.ts";
 import { replayRecorded } from "../model/replay.ts";
 import { goTo, makeAll, movesTo, newSession, type Session } from "../model/session.ts";
 import { CONTENTS, INDEX, pathFromBook } from "./book/links.ts";
-import { hasEmbedded, openEmbedded } from "./files.ts";
+import { rememberOpened, showLastOpened } from "./files.ts";
 import { readLesson } from "./lessons.ts";
 import { stopPlaying } from "./play.ts";
+import { hasEmbedded, openEmbedded } from "./show-trace.ts";
 import { type PageState, store } from "./store.ts";
 
 /** Some programs cut longer addresses. */
@@ -21,8 +22,7 @@ const MAX_LINK_LENGTH = 8000;
 const MAX_STEPS = 2000;
 
 /** The part after the # for what is shown; null if a trace does not fit in a link. */
-export function linkOfPage(): string | null {
-  const { session, reading, recorded, seed } = store.state;
+export function linkOfPage({ session, reading, recorded, seed } = store.state): string | null {
   if (reading !== null && reading.session.path === session.path) {
     return `lesson=${reading.lesson.id}&page=${reading.page + 1}`;
   }
@@ -54,33 +54,52 @@ const OPENED = "opened";
 /** Browsers limit how often a page may change its address. */
 const FOLLOW_MS = 300;
 
-/** The page as it was when it last showed such a trace. */
-let lastOpened: Pick<PageState, "session" | "recorded"> | null = null;
+/** Whether the address is being opened. The history then has its entry already. */
+let isOpening = false;
 
-/** From now on the address names what is shown, so that a reload and Back lead there again. */
+/**
+ * From now on the address names what is shown, so that a reload leads there again. Each execution
+ * has its own entry in the history, so that Back leads to the one before.
+ */
 export function followReader(): void {
   let timer: number | undefined;
+  /** What the address does not name yet. */
+  let unwritten: PageState | null = null;
+  const flush = (): void => {
+    window.clearTimeout(timer);
+    if (unwritten !== null && !isOpening) writeAddress(unwritten);
+    unwritten = null;
+  };
+  // A link leaves the entry before the page hears of it.
+  document.addEventListener("click", ({ target }) => {
+    if (target instanceof Element && target.closest("a") !== null) flush();
+  });
   store.afterChange = (before) => {
-    const { session, recorded, reading, book, isRunning } = store.state;
-    if (recorded?.isEmbedded === false) lastOpened = { session, recorded };
-    if (book !== null) window.clearTimeout(timer);
-    if (book !== null || (session === before.session && reading === before.reading)) return;
+    const { state } = store;
+    const { session, opened, reading, book, isRunning } = state;
+    if (opened !== null && session !== before.session) rememberOpened(state);
+    if (book !== null) return flush();
+    const isNew = state.executions !== before.executions;
+    if (!isNew && session === before.session && reading === before.reading) return;
+    // The address of opened files stays the same.
+    if (opened !== null && before.opened !== null && before.book === null) return;
+    if (isNew) {
+      flush();
+      return writeAddress(state, { isNew: !isOpening });
+    }
     window.clearTimeout(timer);
     const isStep = session.path === before.session.path && reading === before.reading;
-    if (isStep || isRunning) timer = window.setTimeout(writeAddress, FOLLOW_MS);
-    else writeAddress();
+    unwritten = isStep || isRunning ? state : null;
+    if (unwritten === null) writeAddress(state);
+    else timer = window.setTimeout(flush, FOLLOW_MS);
   };
 }
 
-function writeAddress(): void {
-  const link = store.state.recorded?.isEmbedded === false ? OPENED : linkOfPage();
-  if (link !== null) window.history.replaceState(null, "", `#${link}`);
-}
-
-function showLastOpened(): void {
-  const note = "The browser keeps no file over a reload. Open your trace again.";
-  if (lastOpened === null) store.show(newSession(3), { note });
-  else store.show(lastOpened.session, { recorded: lastOpened.recorded });
+function writeAddress(state: PageState, { isNew = false } = {}): void {
+  const link = state.opened === null ? linkOfPage(state) : OPENED;
+  if (link === null) return;
+  if (isNew && window.location.hash !== `#${link}`) window.history.pushState(null, "", `#${link}`);
+  else window.history.replaceState(null, "", `#${link}`);
 }
 
 /**
@@ -89,7 +108,15 @@ function showLastOpened(): void {
  * @returns false if it encodes nothing that can be shown
  */
 export function openAddress(hash: string): boolean {
-  const text = decoded(hash.replace(/^#/, ""));
+  isOpening = true;
+  try {
+    return openText(decoded(hash.replace(/^#/, "")));
+  } finally {
+    isOpening = false;
+  }
+}
+
+function openText(text: string): boolean {
   const book = placeOf(text);
   if (book !== null) {
     stopPlaying();
@@ -97,7 +124,7 @@ export function openAddress(hash: string): boolean {
     return true;
   }
   if (store.state.book !== null) store.set({ book: null });
-  if (text === "") return false;
+  if (text === "") return openEmbedded();
   if (text === OPENED) {
     showLastOpened();
     return true;

@@ -20,8 +20,9 @@ import { PropertiesPanel } from "./properties-panel.tsx";
 import { RulesPanel } from "./rules-panel.tsx";
 import { Stage } from "./stage.tsx";
 import { StepPanel } from "./step-panel.tsx";
-import { type PageState, store, type Tab, usePage } from "./store.ts";
+import { type Opened, type PageState, showsSession, store, type Tab, usePage } from "./store.ts";
 import { Time } from "./time.tsx";
+import { Banner, Questions, TraceRows } from "./verdicts.tsx";
 
 export function App() {
   const page = usePage();
@@ -29,10 +30,14 @@ export function App() {
   return page.book === "front" ? <Front /> : <Book {...page.book} />;
 }
 
+/** The parts that stay when the drawing comes and goes, so that they keep the focus. */
 function Explorer({ page }: { readonly page: PageState }) {
-  const { session } = page;
-  const frame = frameOf(session);
-  const calls = session.path instanceof CallsPath ? session.path : null;
+  const { session, recorded, opened } = page;
+  // Green properties would look like a pass of a trace that has no verdict.
+  const hasProperties =
+    showsSession(page) &&
+    !(session.path instanceof CallsPath) &&
+    (recorded?.verdict !== "NO VERDICT" || session.path.violated.size > 0);
   return (
     <div
       class={classes("app", {
@@ -43,21 +48,56 @@ function Explorer({ page }: { readonly page: PageState }) {
       })}
     >
       <Header page={page} />
-      {calls === null && <PropertyBar page={page} />}
+      {opened !== null && <TraceRows opened={opened} />}
+      {hasProperties && <PropertyBar page={page} />}
       {page.showsLessons && <LessonList />}
-      {page.recorded !== null && (
-        <p class="banner">
-          <b>{page.recorded.name}</b> {page.recorded.note}
-        </p>
+      {recorded !== null && opened === null && <Banner {...recorded} />}
+      {opened === null ? <Note note={page.note} /> : <Verdict page={page} opened={opened} />}
+      {showsSession(page) && <Execution page={page} />}
+      <div class="hidden" role="log" aria-live="polite">
+        {page.announcement}
+      </div>
+    </div>
+  );
+}
+
+function Note({ note }: Pick<PageState, "note">) {
+  if (note === null) return null;
+  return (
+    <p class="banner note">
+      {note}{" "}
+      <button type="button" class="small" onClick={() => store.set({ note: null })}>
+        close
+      </button>
+    </p>
+  );
+}
+
+/** Of the chosen trace. Without a drawing, it is all that the page shows. */
+function Verdict({ page, opened }: { readonly page: PageState; readonly opened: Opened }) {
+  const row = opened.rows[opened.chosen];
+  const Part = showsSession(page) ? "section" : "main";
+  return (
+    <Part class="opened" aria-label="The verdict">
+      {row === undefined ? (
+        <p class="banner note">{opened.status}</p>
+      ) : (
+        <>
+          <Banner {...(page.recorded ?? { name: row.name, verdict: row.verdict, note: "" })} />
+          <Questions opened={opened} />
+        </>
       )}
-      {page.note !== null && (
-        <p class="banner note">
-          {page.note}{" "}
-          <button type="button" class="small" onClick={() => store.set({ note: null })}>
-            close
-          </button>
-        </p>
-      )}
+      <Note note={page.note} />
+    </Part>
+  );
+}
+
+function Execution({ page }: { readonly page: PageState }) {
+  const { session } = page;
+  const frame = frameOf(session);
+  const calls = session.path instanceof CallsPath ? session.path : null;
+  return (
+    <>
       <main class="main">
         <section class="left" aria-label="The cluster">
           <div class="scene">
@@ -101,10 +141,7 @@ function Explorer({ page }: { readonly page: PageState }) {
         )}
       </main>
       <Time page={page} />
-      <div class="hidden" role="log" aria-live="polite">
-        {page.announcement}
-      </div>
-    </div>
+    </>
   );
 }
 

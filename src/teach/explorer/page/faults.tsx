@@ -57,6 +57,8 @@ export function NetworkTools({ frame }: { readonly frame: Frame }) {
   const servers = [...frame.timers.keys()];
   const { groups } = frame.network;
   if (frame.cluster === null) return null;
+  // A ticked server may be of an earlier, larger cluster.
+  const ticked = servers.filter((server) => side.has(server));
   const others = servers.filter((server) => !side.has(server));
   const toggle = (server: string): void => {
     const next = new Set(side);
@@ -86,8 +88,8 @@ export function NetworkTools({ frame }: { readonly frame: Frame }) {
       <button
         type="button"
         class="small"
-        disabled={side.size === 0 || others.length === 0}
-        onClick={() => store.move({ kind: "partition", groups: [[...side], others] })}
+        disabled={ticked.length === 0 || others.length === 0}
+        onClick={() => store.move({ kind: "partition", groups: [ticked, others] })}
       >
         Split
       </button>

@@ -8,7 +8,7 @@ import { exportSvg, exportTest, exportTrace } from "./exports.ts";
 import { showsControl } from "./introduced.ts";
 import { OpenTrace } from "./open-trace.tsx";
 import { ThemeButton } from "./site-header.tsx";
-import { type PageState, store } from "./store.ts";
+import { type PageState, showsSession, store } from "./store.ts";
 
 export function Header({ page }: { readonly page: PageState }) {
   const { showsLessons } = page;
@@ -57,7 +57,7 @@ export function Header({ page }: { readonly page: PageState }) {
           </label>
         )}
         {showsControl(page, "ownClusters") && <OpenTrace />}
-        {showsControl(page, "share") && (
+        {showsControl(page, "share") && showsSession(page) && (
           <label>
             <span class="hidden">Share or export</span>
             <select

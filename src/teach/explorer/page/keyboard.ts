@@ -1,7 +1,7 @@
 /** The keyboard shortcuts. */
 import { advanceLesson, turnTo } from "./lessons.ts";
 import { runAtRandom, stopPlaying, togglePlaying } from "./play.ts";
-import { store } from "./store.ts";
+import { showsSession, store } from "./store.ts";
 
 /**
  * Whether the focused element needs the key: any key in an input, or Space and Enter on a button.
@@ -17,7 +17,7 @@ export function listenToKeys(): void {
   document.addEventListener("keydown", (event) => {
     if (event.ctrlKey || event.metaKey || event.altKey || isForFocusedElement(event)) return;
     // In the book, the keys scroll the text.
-    if (store.state.book !== null) return;
+    if (store.state.book !== null || !showsSession(store.state)) return;
     const act = actionOf(event);
     if (act === null) return;
     event.preventDefault();

@@ -36,7 +36,7 @@ export function Legend() {
           dashed and pale: lost, held back, or cut off
         </Shape>
       </ul>
-      <p class="quiet">Colours are terms; the numbers say which.</p>
+      <p class="quiet">Colours are terms; the numbers say which. On a message, t2 is term 2.</p>
       <h3>Logs</h3>
       <ul>
         <Cell shape={<Entry />}>an entry: the term of its leader, and its command</Cell>

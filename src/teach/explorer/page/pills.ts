@@ -49,7 +49,7 @@ export function pillsOf(
   return lanesOf(inFlight).flatMap((lane) =>
     lane.map((envelope, i) => {
       const [from, to] = [at(envelope.message.from), at(envelope.message.to)];
-      const label = labelOf(envelope);
+      const label = labelOf(envelope, lane);
       const width = 18 + 6.6 * label.length;
       const own = onLane(from, to, i, lane.length);
       sought++;
@@ -61,11 +61,17 @@ export function pillsOf(
   );
 }
 
-function labelOf({ message, copies, isHeld, isLost = false }: Envelope): string {
+/** It has the term if another message on its lane would read the same. */
+function labelOf(envelope: Envelope, lane: readonly Envelope[]): string {
+  const { message, copies, isHeld, isLost = false } = envelope;
+  const label = messageLabel(message);
+  const hasTwin = lane.some(
+    ({ message: other }) => other.term !== message.term && messageLabel(other) === label,
+  );
   let fate = "";
   if (isHeld) fate = "held: ";
   else if (isLost) fate = "lost: ";
-  return `${fate}${messageLabel(message)}${copies > 1 ? ` ×${copies}` : ""}`;
+  return `${fate}${label}${hasTwin ? ` t${message.term}` : ""}${copies > 1 ? ` ×${copies}` : ""}`;
 }
 
 function freeSpot(

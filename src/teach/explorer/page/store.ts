@@ -1,12 +1,14 @@
 /** The state of the page, and the operations on it. */
 
 import { useState } from "preact/hooks";
+import type { Source } from "../../../../trace-check/browser.ts";
 import { byNumber } from "../../../support/counted.ts";
 import type { Lesson } from "../lessons/lesson.ts";
 import { cached } from "../model/cached.ts";
 import { optionsOf } from "../model/choices.ts";
 import type { Frame } from "../model/frame.ts";
 import type { Move } from "../model/move.ts";
+import type { OpenedRow, OpenedRows } from "../model/opened.ts";
 import type { LivePath } from "../model/path.ts";
 import type { SearchProgress } from "../model/search/search.ts";
 import { frameOf, goTo, makeMove, newSession, type Session, takeBranch } from "../model/session.ts";
@@ -53,6 +55,24 @@ export interface BookPlace {
   readonly seed?: string;
 }
 
+/** What stands above a recorded trace. */
+export interface Headline {
+  readonly name: string;
+  readonly verdict: OpenedRow["verdict"];
+  readonly note: string;
+  /** Whether the command has put the trace into the page. */
+  readonly isEmbedded: boolean;
+}
+
+/** The files that the user has dropped or picked. */
+export interface Opened extends OpenedRows {
+  readonly sources: readonly Source[];
+  /** The position of the row that is shown. */
+  readonly chosen: number;
+  /** Why there is no row; null if there is one. */
+  readonly status: string | null;
+}
+
 export interface PageState {
   readonly session: Session;
   /** A server or a message that was picked on the stage; null for none. */
@@ -73,12 +93,11 @@ export interface PageState {
   readonly showsLessons: boolean;
   /** Whether a lesson has spec and code beside it. */
   readonly showsSource: boolean;
-  /** For a recorded trace: its name, its verdict, and whether it is embedded in the page. */
-  readonly recorded: {
-    readonly name: string;
-    readonly note: string;
-    readonly isEmbedded: boolean;
-  } | null;
+  /** Null unless the session is a recorded trace. */
+  readonly recorded: Headline | null;
+  readonly opened: Opened | null;
+  /** Counts the executions that have been shown. */
+  readonly executions: number;
   /** A note that stays until it is closed: an error, the outcome of a search. */
   readonly note: string | null;
   /** The text for screen readers. */
@@ -100,6 +119,7 @@ const RESET = {
   book: null,
   showsLessons: false,
   recorded: null,
+  opened: null,
   note: null,
   isRunning: false,
   arriving: null,
@@ -110,6 +130,7 @@ class Store {
   state: PageState = {
     ...RESET,
     session: newSession(3),
+    executions: 0,
     property: null,
     showsSource: false,
     hidesResults: false,
@@ -166,8 +187,13 @@ class Store {
 
   /** Shows a new execution, and resets the rest of the state. */
   show(session: Session, change: Partial<PageState> = {}): void {
-    this.set({ ...RESET, session, ...change });
+    this.set({ ...RESET, session, executions: this.state.executions + 1, ...change });
   }
+}
+
+/** Whether the session is shown. It is not while opened files have nothing to draw. */
+export function showsSession({ opened, recorded }: PageState): boolean {
+  return opened === null || recorded !== null;
 }
 
 /** Describes the move that led to a moment, and the properties that it violated. */

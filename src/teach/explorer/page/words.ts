@@ -2,7 +2,7 @@
 
 import { counted } from "../../../support/counted.ts";
 import type { TraceMessage } from "../../../trace/format.ts";
-import { ACTION_WORDS, messageSentence } from "../../../trace/protocol/index.ts";
+import { ACTION_WORDS, messageNoun, messageSentence } from "../../../trace/protocol/index.ts";
 import type { Frame } from "../model/frame.ts";
 import { commandWords } from "../model/members.ts";
 import type { Choice, Move } from "../model/move.ts";
@@ -14,10 +14,10 @@ export function spaced(name: string): string {
 
 /** A step in the words of its button. */
 export function choiceWords(choice: Choice, message: TraceMessage | null): string {
-  const { server, slice, peer, command, round, index } = choice;
+  const { slice, peer, command, round, index } = choice;
   // A parameter that the action lacks is null or 0. A read also has an index, so its round is
   // tested first.
-  if (message !== null) return `from ${message.from}, for ${server}`;
+  if (message !== null) return `from ${message.from}: ${messageNoun(message)}`;
   if (slice !== null) {
     const { count, prevLogIndex } = slice;
     const entries = counted(count, "entry", "entries");

@@ -1,11 +1,11 @@
 /** Shows Markdown. A command that the page can run gets a workbench, and so does an excerpt of its spec. */
-import { useState } from "preact/hooks";
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { openFiles } from "../files.ts";
 import type { Files } from "../lazy/load.ts";
 import { Code } from "./code.tsx";
 import { ELECTIONS_FIGURE, Elections } from "./elections.tsx";
 import { Figure } from "./figure.tsx";
-import { addressOf, isChapter, isOfManual, packagePathOf, pathFromBook } from "./links.ts";
+import { addressOf, isOfManual, packagePathOf, pathFromBook } from "./links.ts";
 import { anchorOf, type Block, spansOf } from "./markdown.ts";
 import { findCommand, findHidden, reveal } from "./results.ts";
 import { type Task, taskOfCommand } from "./work/tasks.ts";
@@ -24,7 +24,7 @@ export function Blocks({ blocks, file, files, heading }: Props) {
     block.kind === "code" && !isOfManual(file) ? taskOfCommand(block.text, file, files) : null,
   );
   const keys = blocks.map((block, index) => {
-    const command = isChapter(file) ? findCommand(block) : null;
+    const command = isOfManual(file) ? null : findCommand(block);
     return command === null ? null : (tasks[index]?.key ?? command);
   });
   const hidden = findHidden(blocks, keys, heading);
@@ -62,7 +62,7 @@ export function Blocks({ blocks, file, files, heading }: Props) {
       {views}
       {hiddenKey !== null && (
         <p class="hidden-result on-screen">
-          What will this check find? The result and the rest of the chapter are hidden until it has
+          What will this check find? The result and the rest of the page are hidden until it has
           run.{" "}
           <button type="button" onClick={() => reveal(hiddenKey)}>
             Show the result
@@ -159,14 +159,16 @@ interface TableProps {
 
 function Table({ rows, file }: TableProps) {
   const [heads = []] = rows;
-  const columns = heads.map((head) => head.replaceAll("`", "") || undefined);
+  const columns = heads.map((head) => readPlain(head) || undefined);
+  const frame = useRef<HTMLDivElement>(null);
+  // On a phone, the style sheet stacks a wide table. Two columns are wide if their words do not fit.
+  useLayoutEffect(() => {
+    const table = frame.current;
+    table?.classList.toggle("wide", heads.length > 2);
+    if (table && table.scrollWidth > table.clientWidth) table.classList.add("wide");
+  }, [rows, window.innerWidth]);
   return (
-    <div
-      class={heads.length > 2 ? "table wide" : "table"}
-      tabindex={0}
-      role="group"
-      aria-label="Table"
-    >
+    <div class="table" ref={frame} tabindex={0} role="group" aria-label="Table">
       <table>
         <tbody>
           {rows.map((cells, row) => (
@@ -185,6 +187,12 @@ function Table({ rows, file }: TableProps) {
       </table>
     </div>
   );
+}
+
+function readPlain(line: string): string {
+  return spansOf(line)
+    .map(({ text }) => text.replaceAll("`", ""))
+    .join("");
 }
 
 function Line({ text: line, file }: { readonly text: string; readonly file: string }) {

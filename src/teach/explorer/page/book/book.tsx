@@ -46,9 +46,20 @@ export function Book({ file, heading: anchor, work, seed = "1" }: BookPlace) {
     else document.getElementById(heading ?? "")?.scrollIntoView();
     const remember = (): void => void scrolled.set(key, window.scrollY);
     const rememberForReload = (): void => noteInVisit({ scrolled: window.scrollY });
+    // The address does not change, so the browser does not report such a link.
+    const followAgain = ({ target, ctrlKey, metaKey, shiftKey }: MouseEvent): void => {
+      const link = target instanceof Element ? target.closest("a") : null;
+      if (link?.href !== window.location.href || ctrlKey || metaKey || shiftKey) return;
+      // The results of a search must first leave the page.
+      requestAnimationFrame(() =>
+        (document.getElementById(heading ?? "") ?? document.body).scrollIntoView(),
+      );
+    };
+    window.addEventListener("click", followAgain, { capture: true });
     window.addEventListener("scroll", remember);
     window.addEventListener("scrollend", rememberForReload);
     return () => {
+      window.removeEventListener("click", followAgain, { capture: true });
       window.removeEventListener("scroll", remember);
       window.removeEventListener("scrollend", rememberForReload);
     };

@@ -1,6 +1,7 @@
 /** Where links lead within the one page that holds the book, the manual and the lessons. */
 import { CHAPTERS } from "../../lessons/index.ts";
 import type { Lesson } from "../../lessons/lesson.ts";
+import { isManualPage } from "./manual-pages.ts";
 
 /** The first page of the book. A file is named by its path from docs/book, also one of the manual. */
 export const CONTENTS = "README.md";
@@ -9,9 +10,6 @@ export const CONTENTS = "README.md";
 export const INDEX = "docs/README.md";
 
 const BOOK_FOLDER = "docs/book/";
-
-/** The files of the package that the site has as its manual. */
-const MANUAL_PAGE = /^(README|(docs|docs\/reference|loggers)\/[\w-]+)\.md$/;
 
 /** The address of the chapter that a lesson belongs to. Without a lesson, that of the contents. */
 export function bookAddress(lesson?: Lesson): string {
@@ -28,7 +26,7 @@ export function addressOf(target: string, from: string): string | null {
   if (path === `${BOOK_FOLDER}lessons.md` && heading !== undefined) return `#lesson=${heading}`;
   const at = heading === undefined ? "" : `&at=${heading}`;
   if (path.startsWith(BOOK_FOLDER)) return `#book=${path.slice(BOOK_FOLDER.length)}${at}`;
-  return MANUAL_PAGE.test(path) ? `#manual=${path}${at}` : null;
+  return isManualPage(path) ? `#manual=${path}${at}` : null;
 }
 
 /** The path in the package of the file that a link names. */
