@@ -12,7 +12,8 @@ install_packages() {
 }
 
 if ! node "$lockstep" --version || ! npm --version; then
-  command -v curl || install_packages curl ca-certificates
+  # Node needs libatomic, which a plain image of Ubuntu lacks.
+  install_packages curl ca-certificates libatomic1
   archive="node-$node_version-linux-$(uname -m | sed 's/x86_64/x64/; s/aarch64/arm64/').tar.gz"
   mkdir -p "$tools/node"
   cd "$tools"
