@@ -13,6 +13,7 @@ describe.skipIf(CHROMIUM === null)(`the book in Chromium${WITHOUT_CHROMIUM}`, ()
   ])("the released link %s leads to its renamed heading", async (address, name) => {
     const page = await chromium.open(`#book=${address}`);
     const heading = page.getByRole("heading", { name });
+    await heading.waitFor();
     await expect.poll(async () => (await heading.boundingBox())?.y).toBeLessThan(300);
   });
 
