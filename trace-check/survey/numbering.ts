@@ -182,12 +182,12 @@ export class Numbering {
 
     const most = Math.max(stop.calls, ...trials.map(({ calls }) => calls));
     const best = trials.find(({ calls }) => calls + MARGIN >= most && calls > stop.calls);
-    // Stored positions must show it. Otherwise the shift would only excuse a commit that is off by one.
-    const mayExcuse = stored && !isDeclared && best && best.plain !== FROM_ONE;
-    if (mayExcuse && (yield* tryOne(["progress"])).calls >= most) return;
+    // Stored positions must show it. Otherwise the shift may only excuse a commit that is off by one.
+    const isShift = stored && !isDeclared && best && best.plain !== FROM_ONE;
+    const mayExcuse = isShift && (yield* tryOne(["progress"])).calls >= most;
 
     // Without a -1, the kernel accepts a shift only for stored entries, or if the header has it.
-    const isClear = most > stop.calls + MARGIN;
+    const isClear = !mayExcuse && most > stop.calls + MARGIN;
     const isSure = best?.plain === FROM_ZERO || (isDeclared && this.#noCommits.has(0));
     const adopted = isClear && isSure && (stored || isDeclared) ? best : undefined;
     const least = Math.max(1, adopted ? most : stop.calls);

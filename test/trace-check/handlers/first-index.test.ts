@@ -135,3 +135,17 @@ test("a log that counts from 0, and ends at 0 while it is empty, is not accused"
     why: expect.stringContaining("an empty log ends at index 0"),
   });
 });
+
+test.each([
+  [undefined, "NO VERDICT"],
+  [0, "PASSED"],
+  [1, "FAILED"],
+])("with a stored log and firstIndex %s, a low lastApplied is %s", async (first, verdict) => {
+  const stored = { currentTerm: 1, votedFor: "n1", role: "Follower", log: [X] };
+  const leads = { ...LEADS, currentTerm: 2, log: [X, { term: 2, command: "y" }] };
+  const lines = [
+    { initial: true, state: stored },
+    { applied: ["x", "y"], state: { ...leads, commitIndex: 1, lastApplied: 1 } },
+  ];
+  expect(await check(first, ...lines)).toMatchObject({ verdict });
+});
