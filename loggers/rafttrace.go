@@ -667,11 +667,11 @@ func appendJSON(text []byte, value interface{}) (_ []byte, err error) {
 type items []interface{}
 
 type object struct {
-	members []member
-	room    [4]member // spares a small object a second allocation
+	members []namedValue
+	room    [4]namedValue // spares a small object a second allocation
 }
 
-type member struct {
+type namedValue struct {
 	name  string
 	value interface{}
 }
@@ -680,7 +680,7 @@ func newObject(size int) *object {
 	o := &object{}
 	o.members = o.room[:0]
 	if size > len(o.room) {
-		o.members = make([]member, 0, size)
+		o.members = make([]namedValue, 0, size)
 	}
 	return o
 }
@@ -693,7 +693,7 @@ func objectWith(name string, value interface{}) *object {
 
 // add replaces an earlier field of this name, when the object is sorted.
 func (o *object) add(name string, value interface{}) {
-	o.members = append(o.members, member{name, value})
+	o.members = append(o.members, namedValue{name, value})
 }
 
 // has says whether a field has this name, and is not nil.
@@ -711,7 +711,7 @@ func (o *object) Less(i, j int) bool { return o.members[i].name < o.members[j].n
 func (o *object) Swap(i, j int)      { o.members[i], o.members[j] = o.members[j], o.members[i] }
 
 // sorted orders the fields by their names, and keeps the last one of each name.
-func (o *object) sorted() []member {
+func (o *object) sorted() []namedValue {
 	sort.Stable(o)
 	kept := o.members[:0]
 	for i, each := range o.members {
