@@ -30,7 +30,7 @@ export const QUESTIONS: Readonly<Record<string, Question>> = {
 const DOUBTS = new Map<string | undefined, string>([
   [
     "timer",
-    "It has set a real timer. Call setTimeout by its name when you need it, and keep no copy from before the test",
+    "It has set a real timer. Call the global setTimeout when you need it, and keep no copy from before the test",
   ],
   [
     "clock",
@@ -51,7 +51,7 @@ export const NOTICES: Readonly<Record<string, Notice>> = {
     const details = readError(fields);
     const doubt = DOUBTS.get(what);
     if (doubt === undefined) run.fail({ name: "TimeIsVirtual", text: `It uses ${what}`, details });
-    else run.doubt ??= { text: `The run has made no progress. ${doubt}`, details };
+    else run.doubt ??= { text: doubt, details };
   },
   blocked(run) {
     run.fail({

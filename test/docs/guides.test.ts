@@ -15,10 +15,10 @@ const GLOSSARY = [...readDocument("docs/glossary.md").matchAll(/^\| ([\w -]+) \|
 /** A guide introduces a word in italics or in bold. */
 const INTRODUCED = /\b(?:an?|the|new|sees|add) \*{1,2}([\w -]+?)s?\*{1,2}[ :,.]/gi;
 
-test("the manual has at most 26 written pages, with 52,000 words", () => {
+test("the manual has at most 26 written pages, with 49,103 words", () => {
   const written = MANUAL.filter((page) => !page.startsWith("docs/reference/"));
   expect(written.length).toBeLessThanOrEqual(26);
-  expect(countWords(written.map(readDocument).join("\n"))).toBeLessThanOrEqual(52_000);
+  expect(countWords(written.map(readDocument).join("\n"))).toBeLessThanOrEqual(49_103);
 });
 
 test("the pages of the loggers have at most 8,000 words", () => {

@@ -251,8 +251,8 @@ describe("the documents", () => {
       `${add(trials, 0)} of ${add(trials, 1)} old bugs`,
     );
     expect(trials).toHaveLength(6);
-    expect(readme).toContain("it found 6 of 10 in one library, and 2 of 10 in another");
-    expect(readDocument("docs/measurements.md")).toContain("found six of ten old bugs");
+    const chaos = readRows("docs/measurements.md", /\| (\d+) of 10 \|/g).flat();
+    expect(readme).toContain(`found ${chaos.slice(0, -1).join(", ")} and ${chaos.at(-1)} of 10 in`);
   });
 
   test("README.md counts the losses of safety, and their libraries", () => {

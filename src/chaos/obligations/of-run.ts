@@ -39,7 +39,9 @@ export const OF_RUN = {
   // The test's own wiring.
   CallsAreRight: forbid("CallsAreRight"),
   TimeIsVirtual: (run) =>
-    run.doubt && hasStalled(run) ? [run.doubt] : forbid("TimeIsVirtual")(run),
+    run.doubt && hasStalled(run)
+      ? [{ ...run.doubt, text: `The run has made no progress. ${run.doubt.text}` }]
+      : forbid("TimeIsVirtual")(run),
   ServerStarts: forbid("ServerStarts"),
   ServerStops: forbid("ServerStops"),
   StepEnds: forbid("StepEnds"),

@@ -82,8 +82,10 @@ function weighLinks(test: TestEvidence): Standing {
 }
 
 function weighPace(test: TestEvidence): Standing {
-  const { timeouts, settings } = test.totals;
+  const { timeouts, settings, doubt } = test.totals;
   const wrong = findWrongPace(timeouts, settings.clock, test.isClosed ? 3 : MANY_TIMEOUTS);
+  if (wrong && doubt)
+    return wrong.map(({ text }) => ({ ...doubt, text: `${text}. ${doubt.text}` }));
   return wrong ?? demand(test, timeouts.length > 0, "No server has campaigned after a timeout");
 }
 

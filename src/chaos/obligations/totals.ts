@@ -3,7 +3,7 @@ import type { Effect, PlannedSituation } from "../plan/effects.ts";
 import type { Settings } from "../settings.ts";
 import { type Crossing, type CrossingCounts, countNoCrossings } from "./crossings.ts";
 import type { RunEvidence } from "./of-run.ts";
-import type { NamedLack, Review } from "./standing.ts";
+import type { Lack, NamedLack, Review } from "./standing.ts";
 
 /** So many timeouts are enough for their median. */
 const MAX_TIMEOUTS = 10_000;
@@ -39,6 +39,8 @@ export class Totals {
   readonly situations = new Map<PlannedSituation, number>();
   readonly crossings = countNoCrossings();
   readonly timeouts: number[] = [];
+  /** The first real timer or clock of a run in virtual time. It may explain a wrong pace. */
+  doubt: Lack | undefined;
   usesNetwork = false;
   usesStorage = false;
 
@@ -48,7 +50,7 @@ export class Totals {
 
   add(
     seed: number,
-    { plan, crossings, usesNetwork, usesStorage }: Played,
+    { plan, crossings, doubt, usesNetwork, usesStorage }: Played,
     { isMet, lacks }: Review,
   ): void {
     const { servers, requests, effects } = plan.cluster;
@@ -76,6 +78,7 @@ export class Totals {
       this.crossings[name as Crossing].arrived += arrived;
     }
     if (this.timeouts.length < MAX_TIMEOUTS) this.timeouts.push(...plan.pace.timeouts);
+    this.doubt ??= doubt;
     this.usesNetwork ||= usesNetwork;
     this.usesStorage ||= usesStorage;
   }

@@ -22,10 +22,23 @@ beforeAll(() => {
 
 test.for(listRows(["Jest", "", `${JEST} it.test.mjs`]))("$name is red", expectRed);
 
-test("the guide's Raft is green, although nothing catches the failed writes of its timers", () => {
+/** Runs the guide's test without its imports from these modules. */
+function runWithout(modules: RegExp, added = "") {
   const folder = createFolder();
   const file = join(folder, "chaos.test.mjs");
-  writeFileSync(file, readFileSync(file, "utf8").replace('import { test } from "node:test";', ""));
-  const { status, output } = run(`${JEST} chaos.test.mjs`, folder, { LOCKSTEP_SEEDS: "1-12" });
+  writeFileSync(file, added + readFileSync(file, "utf8").replace(modules, ""));
+  return run(`${JEST} chaos.test.mjs`, folder, { LOCKSTEP_SEEDS: "1-12" });
+}
+
+test("the report names a timer that Jest has imported before the clock began", () => {
+  const { output } = runWithout(/^import .* "node:test";/m);
+  expect(output).toMatch(/WaitsFitPace.*has set a real timer.*chaos\.test\.mjs:\d+/s);
+});
+
+test("the guide's Raft is green, although nothing catches the failed writes of its timers", () => {
+  const { status, output } = runWithout(
+    /^import .* "node:(test|timers\/promises)";/gm,
+    "const setTimeout = (delay) => new Promise((done) => globalThis.setTimeout(done, delay));\n",
+  );
   expect(status, output).toBe(0);
 });
