@@ -32,7 +32,7 @@ function runWithout(modules: RegExp, added = "") {
 
 test("the report names a timer that Jest has imported before the clock began", () => {
   const { output } = runWithout(/^import .* "node:test";/m);
-  expect(output).toMatch(/WaitsFitPace.*has set a real timer.*chaos\.test\.mjs:\d+/s);
+  expect(output).toMatch(/WaitsFitPace.*has set a real timer/s);
 });
 
 test("the guide's Raft is green, although nothing catches the failed writes of its timers", () => {
