@@ -1,7 +1,7 @@
 import { expect } from "vitest";
 import type { Edit } from "./changed-copy.ts";
 import type { Bug } from "./planted-bugs.ts";
-import { COVERED_BY_THE_PROOF } from "./safe-but-failing.ts";
+import { CERTIFIABLE } from "./safe-but-failing.ts";
 import { changedEtcdTraces, scriptedTraces, storedTraces, type Trace } from "./traces.ts";
 import { checkerWith, outcomeOf, REAL } from "./whole-path.ts";
 
@@ -19,7 +19,7 @@ async function unsafeTraces(): Promise<readonly Trace[]> {
   );
   const failing: Trace[] = [];
   for (const trace of [...scriptedTraces(), ...changedEtcdTraces(), ...short])
-    if (!(trace.name in COVERED_BY_THE_PROOF) && (await outcomeOf(REAL, trace)).verdict === "fails")
+    if (!CERTIFIABLE.includes(trace.name) && (await outcomeOf(REAL, trace)).verdict === "fails")
       failing.push(trace);
   return failing;
 }

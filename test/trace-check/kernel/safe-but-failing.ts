@@ -9,3 +9,13 @@ export const COVERED_BY_THE_PROOF: Readonly<Record<string, string>> = {
   "test/trace-check/verdict/samples/agree-whole-reply-never-sent.ndjson":
     "The kernel assumes no order between servers, so n2 may take entry 2 and reply after its last line. `verify` fails it by WasSent.",
 };
+
+/** Traces whose fault is only in lines that the kernel does not read. By name: the field of those lines. */
+const ONLY_FOR_THE_RULES: Readonly<Record<string, "stored" | "chaos">> = {
+  "docs/examples/wire-early-vote.ndjson": "stored",
+  "test/peers/recorded/hashicorp-restored-members.ndjson.gz": "stored",
+  "test/peers/recorded/ratis-sole-voter-read.ndjson.gz": "chaos",
+};
+
+/** The failing traces that have a certificate. */
+export const CERTIFIABLE = Object.keys({ ...COVERED_BY_THE_PROOF, ...ONLY_FOR_THE_RULES });

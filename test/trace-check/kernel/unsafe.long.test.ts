@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { chooseCount, SEED_OFFSET } from "../../sample.ts";
 import { correctRun } from "../damage/correct-runs.ts";
 import { GULLIBLE } from "./gullible.ts";
-import { COVERED_BY_THE_PROOF } from "./safe-but-failing.ts";
+import { CERTIFIABLE } from "./safe-but-failing.ts";
 import {
   changedEtcdTraces,
   harmfulTraces,
@@ -35,7 +35,7 @@ async function tryAll(traces: readonly Trace[]) {
   return { certified, ...counts };
 }
 
-test("no failing trace is certified, unless the proof covers it", {
+test("no failing trace is certified, unless it is listed with its reason", {
   timeout: 1_200_000,
 }, async () => {
   const failing: Trace[] = [...scriptedTraces(), ...changedEtcdTraces()];
@@ -45,7 +45,7 @@ test("no failing trace is certified, unless the proof covers it", {
     if (/unsafe/.test(trace.name) || (await outcomeOf(REAL, trace)).verdict === "fails")
       failing.push(trace);
   const { certified, reachKernel } = await tryAll(failing);
-  expect(certified.toSorted()).toEqual(Object.keys(COVERED_BY_THE_PROOF).toSorted());
+  expect(certified.toSorted()).toEqual(CERTIFIABLE.toSorted());
   expect(reachKernel).toBeGreaterThan(0.9 * failing.length);
 });
 

@@ -6,6 +6,7 @@ const FOLLOWER = { role: "Follower" };
 
 const idle = (header: Fields = {}) => handlers(header).shows(1, FOLLOWER);
 const withText = (text: string) => idle().line(text);
+const writes = (stores: string[], stored: Fields) => wire({ stores }).elected().call(1, { stored });
 const numbered = (count: number) => Array.from({ length: count }, (_, number) => `x${number}`);
 
 /** Each of two lines gets a file of its own. */
@@ -63,6 +64,9 @@ export const FILES: readonly Case[] = [
   ["null for an entry", "log[0]: null is not an object", (ok) => idle().shows(2, { log: ok ? [] : [null] })],
   ["lists that are nested too deeply", "nested more than", (ok) => withText(`{"server":"n2","note":${"[".repeat(ok ? 9 : 200)}${"]".repeat(ok ? 9 : 200)}}`)],
   ["a number for a state", "state: 1 is not an object", (ok) => idle().call(2, { state: ok ? {} : 1 })],
+  ["a write with an unknown field", "a write has no such field", (ok) => writes(["term"], ok ? { term: 0 } : { trem: 0 })],
+  ["a write that the header does not declare", 'lacks "term"', (ok) => writes([ok ? "term" : "vote"], { term: 0 })],
+  ["a write of entries without their index", "the field is missing", (ok) => writes(["entries"], { terms: [1], first: ok ? 1 : undefined })],
   ["a line of an unknown server", "n4 is not a server", (ok) => idle().call(ok ? 3 : 4, {})],
   ["a vote for an unknown server", "is not a server of the cluster", (ok) => idle().shows(2, { votedFor: ok ? "n3" : "n4" })],
 
