@@ -20,3 +20,12 @@ export function takeWithinHeap(kernel: Kernel, moves: readonly Move[]): void {
     kernel.take(next);
   }
 }
+
+const OBJECTS_BETWEEN_CHECKS = 1024;
+
+let objectCount = 0;
+
+/** A search calls it for each entry and each step that it keeps. @throws HeapFullError */
+export function noteKeptObject(): void {
+  if (++objectCount % OBJECTS_BETWEEN_CHECKS === 0) requireHeap();
+}

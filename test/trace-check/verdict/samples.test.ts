@@ -85,15 +85,18 @@ test("a commit index that counts the entries gets a question, whose answer passe
 });
 
 test("only positions show that a trace counts from 0, and an early apply does not", async () => {
-  const lines = resume({ lastApplied: 1 }).slice(0, 4);
-  const apply = (applied: string[]) =>
+  const [header, ...lines] = resume({ lastApplied: 1 }).slice(0, 4);
+  const apply = (applied: string[], firstIndex?: number) =>
     decide([
+      { ...header, firstIndex },
       ...lines,
       { server: "n1", state: { commitIndex: 2, lastApplied: 1 } },
       { server: "n1", applied, state: { lastApplied: 2 } },
     ]);
   expect(await apply(["set x 2"])).toBe("PASSED");
-  expect(await apply(["set x 3"])).toBe("FAILED");
+  expect(await apply(["set x 3"], 0)).toBe("PASSED");
+  expect(await apply(["set x 3"], 1)).toBe("FAILED");
+  expect(await apply(["set x 3"])).toBe("NO VERDICT");
 });
 
 test("check and verify name the numbering that a pass assumes", async () => {

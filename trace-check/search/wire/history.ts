@@ -2,6 +2,7 @@
 import type { Runs, Start } from "../../kernel/certificate.ts";
 import type { Header } from "../../kernel/read/header.ts";
 import { reject } from "../../kernel/verdict.ts";
+import { noteKeptObject } from "../within-heap.ts";
 import { Entry, type Leadership } from "./log-tree.ts";
 import type { Mentions, TermMentions } from "./mentions.ts";
 import { assignVoters } from "./voters.ts";
@@ -74,7 +75,10 @@ export class History {
         cause: "exceedsLimit",
       });
     let last = log;
-    while (last.index < index) last = new Entry(last, term);
+    while (last.index < index) {
+      noteKeptObject();
+      last = new Entry(last, term);
+    }
     return last;
   }
 

@@ -1,6 +1,7 @@
 /** One server during the search: its variables of SafeRaft, and the steps that it has taken. */
 import { NONE } from "../../kernel/read/json.ts";
 import type { PlannedChange } from "../../kernel/read/read-chaos.ts";
+import { noteKeptObject } from "../within-heap.ts";
 import { type Agenda, Inbox, type Request } from "./agenda.ts";
 import { Choices } from "./choices.ts";
 import type { Send } from "./copies.ts";
@@ -122,6 +123,7 @@ export class Server {
   /** Records a step. The caller has checked its guards, and changes the state. */
   take(action: string, args: readonly unknown[] = NONE, source?: Source): Step {
     const step = { position: this.now, action, args, source, number: 0 };
+    noteKeptObject();
     this.steps.push(step);
     return step;
   }
