@@ -81,6 +81,7 @@ export class SmallValues {
     return (answers) => {
       const found = answers.get(text) ?? "";
       if (term.sort === "Bool") return found.toUpperCase();
+      if (term.sort === "Int") return found.replace(/^\(- (\d+)\)$/, "-$1");
       return term.sort === "Str" ? `"${this.#world.readString(found) ?? found}"` : found;
     };
   }
