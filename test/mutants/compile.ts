@@ -1,5 +1,5 @@
 import { join, resolve } from "node:path";
-import { Project } from "ts-morph";
+import { getCompilerOptionsFromTsConfig, Project } from "ts-morph";
 import type { Defect, TestedDefect } from "./defect.ts";
 import { plant } from "./plant.ts";
 import { readSource } from "./workshop.ts";
@@ -15,9 +15,7 @@ let shared: Project | undefined;
  */
 export function compilerErrors(defects: readonly (Defect | TestedDefect)[]): readonly string[] {
   shared ??= new Project({
-    tsConfigFilePath: join(ROOT, "tsconfig.json"),
-    compilerOptions: { noUnusedLocals: false, noUnusedParameters: false },
-    skipAddingFilesFromTsConfig: true,
+    compilerOptions: { ...readOptions(), noUnusedLocals: false, noUnusedParameters: false },
   });
   const project = shared;
   const planted = defects.flatMap((defect) =>
@@ -33,4 +31,10 @@ export function compilerErrors(defects: readonly (Defect | TestedDefect)[]): rea
       return `${defect.name}: ${text} (line ${diagnostic.getLineNumber()})`;
     }),
   );
+}
+
+/** The TypeScript inside ts-morph is older than ours, and knows ES2026 only as ESNext. */
+function readOptions() {
+  const { options } = getCompilerOptionsFromTsConfig(join(ROOT, "tsconfig.json"));
+  return { ...options, lib: ["lib.esnext.d.ts"] };
 }
