@@ -2,7 +2,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>test.lockstep-raft</groupId>
   <artifactId>raft-trace</artifactId>
-  <version>0.14.0</version>
+  <version>0.15.0</version>
   <description>Logs what a Raft does, for `lockstep check`.</description>
   <licenses>
     <license>

@@ -63,7 +63,7 @@ describe("the program", () => {
   test("is what npx finds in the clone", async () => {
     const linked = join(ROOT, "node_modules", ".bin", "lockstep");
     const { exitCode, stdout } = await runProgram(linked, ["--version"]);
-    expect({ exitCode, stdout }).toEqual({ exitCode: 0, stdout: "0.14.0\n" });
+    expect({ exitCode, stdout }).toEqual({ exitCode: 0, stdout: "0.15.0\n" });
   });
 
   test("ends cleanly when nobody reads its output", async () => {
