@@ -25,9 +25,11 @@ export interface NamedProof extends ProofResult {
   readonly seconds: number;
 }
 
-/** Whether no obligation has failed, by z3 or by cvc5, and no edit of the spec is ignored. */
-export function hasNoFailure({ notProved, recheck, unchecked }: NamedProof): boolean {
-  return notProved.length === 0 && !recheck?.notConfirmed.length && unchecked.problems.length === 0;
+/** Whether no obligation has failed, each axiom is checked, and no edit of the spec is ignored. */
+export function hasNoFailure(proof: NamedProof): boolean {
+  const { notProved, recheck, unchecked, uncheckedAxioms } = proof;
+  const gaps = [notProved, recheck?.notConfirmed ?? [], uncheckedAxioms, unchecked.problems];
+  return gaps.every((each) => each.length === 0);
 }
 
 const REPEATED_FLAGS = ["forget", "seed", "attempts", "z3"] as const;
@@ -63,6 +65,8 @@ export function proofReport(
         ].join("\n  "),
   );
   if (ignored.length > 0) return [...head, ...ignored, ""].join("\n");
+  const doubted = proofs.flatMap((proof) => describeUncheckedAxioms(proof, flags, io));
+  if (doubted.length > 0) return [...head, ...doubted, ""].join("\n");
   if (!isComplete) {
     const partly =
       "PASSED, but some obligations were left out: a proof is a run without --only and --cache.";
@@ -86,19 +90,16 @@ function verdictLines(proofs: readonly NamedProof[], io: CommandIo): string[] {
     statement.hypotheses.some(({ isLabelled }) => isLabelled),
   );
   const proved = `PROVED for all values of the constants that satisfy these assumptions${hasHypotheses ? ", under the hypotheses above" : ""}`;
-  const unchecked = [...new Set(proofs.flatMap(({ uncheckedAxioms }) => uncheckedAxioms))];
   const live = proofs.filter(({ statement }) => statement.theorems.some((each) => each.isLiveness));
   const lines = [
-    unchecked.length === 0
-      ? `${proved}.`
-      : `${proved}, but only if these unchecked axioms are true: ${unchecked.join(", ")}.`,
+    `${proved}.`,
     ...proofs.flatMap((proof) => proof.unchecked.warnings.map((text) => `Warning: ${text}`)),
     ...live.map(
       ({ name }) =>
         `This command has not shown a behavior that meets the hypotheses for liveness in ${name}. Without one, those theorems say nothing.`,
     ),
   ];
-  const color = unchecked.length === 0 && lines.length === 1 ? "green" : "yellow";
+  const color = lines.length === 1 ? "green" : "yellow";
   return lines.map((line) => styled(io, color, line));
 }
 
@@ -138,9 +139,7 @@ function rowOf(proof: NamedProof, flags: Flags, io: CommandIo): string[] {
 
 function failuresOf(proof: NamedProof, flags: Flags, io: CommandIo) {
   const { name, notProved, recheck, breakingStep } = proof;
-  const repeated = REPEATED_FLAGS.map((flag) =>
-    flags[flag] === undefined ? "" : ` --${flag} ${quoted(flags[flag])}`,
-  ).join("");
+  const repeated = repeatFlags(flags);
   type Lost = Parameters<typeof claimOf>[0] & { readonly source?: string };
   const lines = (verdict: string, more: string) => (outcome: Lost) => [
     `${styled(io, "red", verdict)}  ${claimOf(outcome)}`,
@@ -206,17 +205,32 @@ function visible(text: string): string {
 }
 
 /** All axioms of a proof are from one Counting.tla, so either all are ours or none is. */
-function axiomLines({ statement: { axioms }, uncheckedAxioms, recheck }: NamedProof): string[] {
+function axiomLines({ statement: { axioms }, recheck }: NamedProof): string[] {
   if (axioms.length === 0) return [];
   const whose = axioms.every(({ isOurs }) => isOurs)
     ? "Counting.tla"
     : "a Counting.tla that is not ours";
   const provedBy = recheck === undefined ? "--recheck proves" : "cvc5 has proved";
-  const isUnchecked = uncheckedAxioms.length > 0;
   return [
-    isUnchecked
-      ? `and uses these axioms of ${whose}. They may be false: check them with --recheck.`
-      : `and uses these facts of ${whose}, which ${provedBy}:`,
-    ...axioms.flatMap((axiom) => block(isUnchecked ? "UNCHECKED AXIOM" : "AXIOM", axiom)),
+    `and uses these facts of ${whose}, which ${provedBy}:`,
+    ...axioms.flatMap((axiom) => block("AXIOM", axiom)),
   ];
+}
+
+function describeUncheckedAxioms(proof: NamedProof, flags: Flags, io: CommandIo): string[] {
+  const { name, statement, uncheckedAxioms } = proof;
+  const axioms = statement.axioms.filter((each) => uncheckedAxioms.includes(each.name ?? ""));
+  if (axioms.length === 0) return [];
+  const command = `lockstep prove ${quoted(name)}${repeatFlags(flags)} --recheck`;
+  return [
+    `${styled(io, "red", "NOT PROVED")}  ${name} uses axioms of a changed Counting.tla. A false axiom proves anything.`,
+    ...axioms.flatMap((axiom) => block("UNCHECKED AXIOM", axiom)),
+    `To have cvc5 prove them, run: ${keepWhole(command)}`,
+  ];
+}
+
+function repeatFlags(flags: Flags): string {
+  return REPEATED_FLAGS.map((flag) =>
+    flags[flag] === undefined ? "" : ` --${flag} ${quoted(flags[flag])}`,
+  ).join("");
 }

@@ -1,5 +1,6 @@
 /** How a signal ends a command: at once, and with nothing left behind. */
 import { setImmediate, setTimeout } from "node:timers/promises";
+import { handOverFolders } from "./processes/guard.ts";
 
 const SIGNALS = { SIGHUP: 1, SIGINT: 2, SIGQUIT: 3, SIGTERM: 15 } as const;
 
@@ -55,15 +56,19 @@ export async function ignoreRepeats(signal: string): Promise<void> {
 /**
  * Runs long work that never returns to the event loop, such as a search of the compiled engine.
  * No handler of a signal could run before its end. So those of `exitOnSignals` are taken away for
- * that time, and a signal ends the process at once. They stay if something must be cleaned up.
+ * that time, and a signal ends the process at once. The guard then removes the scratch folders.
+ * The handlers stay if something else must be cleaned up.
  */
 export async function endingAtSignal<Result>(work: () => Result): Promise<Result> {
   // A signal that came during earlier work would be dropped with its handler. After two turns of
   // the event loop, that handler has run.
   await setImmediate();
   await setImmediate();
-  if (process.listenerCount("exit") > exitHandlersOfNode) return work();
   const taken = [...handlers].filter(([signal, exit]) => process.listenerCount(signal, exit) > 0);
+  if (taken.length === 0) return work();
+  // Each scratch folder has one exit handler.
+  if (process.listenerCount("exit") > exitHandlersOfNode + handOverFolders()) return work();
+
   for (const [signal, exit] of taken) process.removeListener(signal, exit);
   try {
     return work();

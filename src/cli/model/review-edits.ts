@@ -2,6 +2,7 @@
 import { describeTraceSpecs } from "../../tla/compiler/describe-trace-specs.ts";
 import { type Accepted, locateTable, readDigests } from "../../tla/edits/accepted.ts";
 import { differsByNewVariables } from "../../tla/edits/additions.ts";
+import { digestAxioms } from "../../tla/edits/axioms.ts";
 import {
   CERTIFYING_FILE,
   compareParts,
@@ -121,14 +122,6 @@ export function reviewEdits(home: string): Review {
     restated: statements.filter((part) => changed.includes(part)).map(({ root }) => root),
     advice,
   };
-}
-
-/** z3 takes the axioms for granted, so a false one proves every claim. */
-function digestAxioms(folders: readonly string[]) {
-  const root = "Counting";
-  const { units } = new Uses(readModules(root, folders));
-  const digest = digestWords(units.map((unit) => unit.wholeDigest));
-  return { file: STATEMENTS, name: `the axioms of ${root}`, digest, root };
 }
 
 /** What the modules of `proofs` add to a proof's claims. The other modules have their own digests. */

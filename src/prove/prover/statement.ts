@@ -1,5 +1,6 @@
 /** What a proof states and assumes, in the words of its modules. */
 import type { Argument } from "../../tla/compiler/tree.ts";
+import { areAxiomsAccepted } from "../../tla/edits/axioms.ts";
 import { findHypotheses, type Hypothesis } from "./hypotheses.ts";
 import { isOurs, type Source, sourcesOf } from "./modules.ts";
 import { outlineOf, usedAxioms } from "./outline.ts";
@@ -55,7 +56,7 @@ export function statementOf(tree: ProofTree): Statement {
     ),
     axioms: axioms.map((axiom) => ({
       ...axiom,
-      isOurs: isOurs(axiom.module, tree.modules.get(axiom.module)),
+      isOurs: isOurs(axiom.module, tree.modules.get(axiom.module)) && areAxiomsAccepted(),
     })),
   };
 }

@@ -58,6 +58,16 @@ export function guardFolder(folder: string): () => void {
   };
 }
 
+/**
+ * Makes sure that the scratch folders are removed even if no exit handler runs.
+ *
+ * @returns how many folders the guard has taken over
+ */
+export function handOverFolders(): number {
+  if (folders.size > 0) tellGuard(running);
+  return input === undefined ? 0 : folders.size;
+}
+
 function writeLine(): void {
   const scratches = [...folders].map((scratch) => ({ scratch }));
   input?.write(`${JSON.stringify([...running, ...scratches])}\n`);

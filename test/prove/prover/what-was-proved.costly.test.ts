@@ -93,7 +93,7 @@ describe("the verdict", () => {
     expect(stdout.endsWith(`${PROVED}.\n`)).toBe(true);
   });
 
-  test("names an axiom that is not ours as unchecked", async () => {
+  test("is NOT PROVED with an axiom that is not ours", async () => {
     const halves = String.raw`A, B \in SUBSET Server : 2 * Cardinality(A) >= Cardinality(Server) /\ 2 * Cardinality(B) >= Cardinality(Server)`;
     const Counting = String.raw`LOCAL INSTANCE Naturals
 LOCAL INSTANCE FiniteSets
@@ -102,11 +102,12 @@ HalvesMeet == \A ${halves} => \E s \in A : s \in B
 Axioms == <<HalvesMeet>>`;
     const next = String.raw`Next == x' = (IF \E ${halves} /\ \A s \in A : s \notin B THEN 1 ELSE 0) /\ y' = y`;
     const rest = `INSTANCE Counting\n${SAFE}\nSafeBy == <<HalvesMeet>>`;
-    const { stdout } = await prove(writeProof({ next, rest }, { Counting }));
+    const { stdout, exitCode } = await prove(writeProof({ next, rest }, { Counting }));
+    expect(exitCode).toBe(1);
     expect(stdout).toMatch(/Counting.tla {2}\(not ours\)/);
     expect(stdout).toContain("UNCHECKED AXIOM HalvesMeet ==");
-    expect(stdout).toContain(`${PROVED}, but only if these unchecked axioms are true: HalvesMeet.`);
-    expect(stdout).not.toContain("--recheck proves");
+    expect(stdout).toMatch(/To have cvc5 prove them, run: lockstep prove .*SProof.tla --recheck/);
+    expect(stdout).not.toContain(PROVED);
   });
 
   test("says that no behavior was shown when a fair action is not in Next", async () => {

@@ -116,3 +116,12 @@ test("a new action that is never taken does not pass", async () => {
 test.each(["ForgetVoteIsFree", "Leases"])("--only-harm rejects the model %s", async (name) => {
   expect(await runModel(`${name} --only-harm`)).toMatchObject({ exitCode: 2 });
 });
+
+test("a false axiom in the clone's own Counting.tla is NOT PROVED", async () => {
+  edit("spec/proofs/Counting.tla", "> Cardinality(Server) =>", ">= Cardinality(Server) =>");
+
+  const { exitCode, stdout } = await lockstep("prove Raft --only ^ElectionSafety: --workers 1");
+
+  expect(stdout).toContain("UNCHECKED AXIOM LargeSetsMeet ==");
+  expect(exitCode).toBe(1);
+});

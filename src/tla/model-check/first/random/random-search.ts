@@ -1,4 +1,5 @@
 /** The random behaviors of one command. Nothing that they find counts until an engine confirms it. */
+import { endingAtSignal } from "../../../../support/exit-on-signals.ts";
 import { EvaluationError, RefusedError } from "../../../engine/errors.ts";
 import { parseState } from "../../../engine/printed-value.ts";
 import { engineValueOf } from "../../../engine/read-value.ts";
@@ -113,7 +114,7 @@ export class RandomSearch {
       if (!schedule.includes(name)) origin[name] = engineValueOf(value, cluster.modelValues);
 
     const name = `${signed.model.name} from that sign`;
-    const roamed = this.#roam(name, cluster, [origin], randomSteps * SHARE_OF_SIGN);
+    const roamed = await this.#roam(name, cluster, [origin], randomSteps * SHARE_OF_SIGN);
     const harm = await this.#confirmHarm(cluster, roamed, { name, beginsAtInit: false });
     if (harm === null || harm.verdict.result !== "fail") return harm;
     const rest = harm.verdict.counterexample
@@ -134,7 +135,12 @@ export class RandomSearch {
       if (cluster === null) continue;
       const name = nameCluster(cluster);
       const origins = listInitialStates(cluster);
-      const roamed = this.#roam(name, cluster, origins, (randomSteps * weigh(each)) / weights);
+      const roamed = await this.#roam(
+        name,
+        cluster,
+        origins,
+        (randomSteps * weigh(each)) / weights,
+      );
       const harm = await this.#confirmHarm(cluster, roamed, { name, beginsAtInit: true });
       if (harm !== null) return harm;
       this.#others.push({ cluster, roamed });
@@ -156,7 +162,7 @@ export class RandomSearch {
     this.#hadBacklogs.add(name);
 
     const steps = randomSteps * SHARE_OF_BACKLOGS;
-    const roamed = this.#roam(name, cluster, listInitialStates(cluster), steps, {
+    const roamed = await this.#roam(name, cluster, listInitialStates(cluster), steps, {
       hasBacklogs: true,
     });
     return await this.#confirmHarm(cluster, roamed, { name, beginsAtInit: true });
@@ -183,7 +189,7 @@ export class RandomSearch {
       if (watch === null) return aimed;
       const name = `${nameCluster(cluster)}, aimed at ${lost.lemma}`;
       const steps = (randomSteps * SHARE_OF_LEMMA * weigh(each)) / weights;
-      const roamed = this.#roam(name, cluster, listInitialStates(cluster), steps, { watch });
+      const roamed = await this.#roam(name, cluster, listInitialStates(cluster), steps, { watch });
       const violation = roamed.violations.get(LEMMA);
       if (violation !== undefined) lengths.push(violation.steps.length);
       const harm = await this.#confirmHarm(cluster, roamed, { name, beginsAtInit: true });
@@ -250,17 +256,17 @@ export class RandomSearch {
     if (!this.coverage.gaps.includes(gap)) this.coverage.gaps.push(gap);
   }
 
-  #roam(
+  async #roam(
     name: string,
     cluster: LoadedCluster,
     origins: readonly State[],
     steps: number,
     kinds: RoamOptions = {},
-  ): Roamed {
+  ): Promise<Roamed> {
     const hasGuard = cluster.configuration.overrides.some((it) => it.name === "CalmStepIsAllowed");
     const bound = Math.ceil(steps / (hasGuard ? COST_OF_GUARD : 1));
     this.#options.announce(`${name}: ${bound.toLocaleString("en-US")} random steps`);
-    const roamed = roam(cluster, origins, bound, kinds);
+    const roamed = await endingAtSignal(() => roam(cluster, origins, bound, kinds));
     const { coverage } = this;
     coverage.behaviors += roamed.behaviors;
     coverage.eventful += roamed.eventful;
