@@ -47,6 +47,14 @@ const NOT_MEASURED = /\/(sany|xml|read|configuration.*|shapes|exports)\.[jt]s$/;
 const NEEDS_NO_TEST =
   /^(case \S+ )?\W*(return )?(throw |unsupported\(|null\W*$|\[\]\W*$|$)|^\?[?.]/;
 
+/** Node leaves spaces where it strips a type. They must not show when only a type changes. */
+function squeeze(code: string): string {
+  return code
+    .replace(/\s+/g, " ")
+    .replace(/ (?=[,;)])|(?<=\() /g, "")
+    .trim();
+}
+
 test("the generated tests reach the branches of the compiler", { timeout: 600_000 }, async () => {
   const session = new Session();
   session.connect();
@@ -61,7 +69,7 @@ test("the generated tests reach the branches of the compiler", { timeout: 600_00
     const { scriptSource } = await session.post("Debugger.getScriptSource", { scriptId });
     for (const { functionName, ranges } of functions) {
       for (const { startOffset, endOffset, count } of ranges) {
-        const text = scriptSource.slice(startOffset, endOffset).replace(/\s+/g, " ").trim();
+        const text = squeeze(scriptSource.slice(startOffset, endOffset));
         if (count > 0 || NEEDS_NO_TEST.test(text)) continue;
         unreached.push(
           `${url.split("/").at(-1)?.slice(0, -3)} ${functionName}: ${text.slice(0, 110)}`,
