@@ -15,6 +15,7 @@ export {
   malformedBy,
   type TraceToCheck,
 } from "./read/files/traces.ts";
+export { mayHaveTrace } from "./read/folders/suspects.ts";
 export type { Call } from "./read/handlers/call.ts";
 export { Events } from "./read/steps/events.ts";
 export { Names, NIL } from "./read/steps/names.ts";

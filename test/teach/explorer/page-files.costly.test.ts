@@ -1,6 +1,7 @@
 /** Each opened trace has its own row, verdict and questions. */
-import { readFileSync } from "node:fs";
-import { basename } from "node:path";
+import { mkdtempSync, readFileSync, writeFileSync } from "node:fs";
+import { basename, join } from "node:path";
+import { gzipSync, zstdCompressSync } from "node:zlib";
 import type { Page } from "playwright-core";
 import { describe, expect, test } from "vitest";
 import { checkTraces } from "../../../trace-check/run/library.ts";
@@ -14,6 +15,8 @@ const toFile = (name: string, content: string | Buffer) => ({
 });
 const readFile = (path: string) => toFile(basename(path), readFileSync(path));
 const example = (name: string) => readFile(`docs/examples/${name}.ndjson`);
+const GOOD = readFileSync("docs/examples/three-servers.ndjson", "utf8");
+const BAD = readFileSync("docs/examples/votes-twice.ndjson", "utf8");
 
 const pick = (page: Page, ...files: ReturnType<typeof toFile>[]) =>
   page.getByLabel("Open a trace").setInputFiles(files);
@@ -70,6 +73,55 @@ describe.skipIf(CHROMIUM === null)(`opened files in Chromium${WITHOUT_CHROMIUM}`
       expect(await findHeadline(page, name).innerText()).toContain(verdict);
       expect(await findHeadline(page).getAttribute("data-verdict")).toBe(verdict);
     }
+  });
+
+  /** Drops a folder with a good trace and these files. @returns its path, and the page */
+  async function dropFolder(files: Readonly<Record<string, string | Buffer>>) {
+    const folder = mkdtempSync(join(chromium.folder, "dropped-"));
+    for (const [name, content] of Object.entries({ "good.ndjson": GOOD, ...files }))
+      writeFileSync(join(folder, name), content);
+    const page = await chromium.open();
+    const devTools = await page.context().newCDPSession(page);
+    const data = { items: [], files: [folder], dragOperationsMask: 1 };
+    for (const type of ["dragEnter", "dragOver", "drop"] as const)
+      await devTools.send("Input.dispatchDragEvent", { type, x: 300, y: 300, data });
+    return { folder, page };
+  }
+
+  test("each file that turns a folder red for the command has a red row", async () => {
+    const files = {
+      "trace-n2": BAD,
+      "n2.out": BAD,
+      "run.trace": BAD,
+      "run.data": BAD,
+      "notes.md": `It has failed:\n${BAD}`,
+      "raft.log.1": BAD.slice(BAD.indexOf("\n") + 1),
+      "broken.log": BAD.replace("{", "{,"),
+      "raft.log.zst": zstdCompressSync(BAD),
+    };
+    const { folder, page } = await dropFolder(files);
+    const { rows } = await checkTraces(folder);
+
+    const red = (await readRows(page)).filter((row) => !row.startsWith("PASSED"));
+
+    const names = Object.keys(files).toSorted();
+    const redOfCommand = rows.filter(({ accepted }) => !accepted);
+    expect(redOfCommand.map(({ name }) => basename(name)).toSorted()).toEqual(names);
+    expect(red.map((row) => basename(row)).toSorted()).toEqual(names);
+  });
+
+  test("a source file, a program's own log, a copy and a trace that is put aside get no row", async () => {
+    const { folder, page } = await dropFolder({
+      "other.ndjson": GOOD,
+      "logger.py": `HEADER = '${GOOD.split("\n")[0]}'\n`,
+      "server.log": '{"level":"info","term":2,"state":"leader"}\n',
+      "good.ndjson.gz": gzipSync(GOOD),
+      "bad.ndjson.disabled": BAD,
+    });
+
+    const passed = ["good", "other"].map((it) => `PASSED ${basename(folder)}/${it}.ndjson`);
+    expect(await readRows(page)).toEqual(passed);
+    expect((await checkTraces(folder)).passed).toBe(true);
   });
 
   test("a good file is not blamed for another, and an answer is for one trace", async () => {

@@ -16,16 +16,8 @@ const TAR_BLOCK = 512;
 /** A small archive can unpack to any size. The search gives up after so many bytes. */
 const MAX_UNPACKED_BYTES = 2 ** 30;
 
-/** A file with such a name is packed, or holds other files. */
-const ARCHIVE_NAME = /\.(tgz|tar(\.\w+)?|7z|br|zip)$/i;
-
 /** A zip archive is read into memory, and so is one of its files at a time. */
 const MAX_ZIP_BYTES = 256 * 2 ** 20;
-
-/** Whether the name is that of an archive. */
-export function isArchiveName(file: string): boolean {
-  return ARCHIVE_NAME.test(file);
-}
 
 /** Whether the name is that of a zip archive. */
 export function isZipName(file: string): boolean {

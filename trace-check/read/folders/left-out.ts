@@ -8,9 +8,16 @@ import { fieldsOf } from "../files/fields.ts";
 import { HEADER_TEXT } from "../files/logs.ts";
 import type { Note } from "../files/note.ts";
 import { firstValueOf } from "../files/sections.ts";
-import { isArchiveName, mayHoldTrace } from "./archives.ts";
+import { mayHoldTrace } from "./archives.ts";
 import type { Finding } from "./evidence.ts";
-import { isEditorsFile, isLogName, isPutAside, isTextName, nameUnpacked } from "./names.ts";
+import {
+  isArchiveName,
+  isEditorsFile,
+  isLogName,
+  isPutAside,
+  isTextName,
+  nameUnpacked,
+} from "./names.ts";
 import type { PartFinder } from "./parts.ts";
 import { isBinary, listRecords, readAnyLines, readFirstLines } from "./records.ts";
 import { hasHeaderText } from "./unread-header.ts";

@@ -10,15 +10,9 @@ import { bytesOf } from "../files/bytes.ts";
 import { isZipName } from "./archives.ts";
 import { type Finding, hasZippedPart, weighFile } from "./evidence.ts";
 import { KnownTraces, type MappingOptions } from "./known-traces.ts";
-import {
-  isEditorsFile,
-  isLogName,
-  isPutAside,
-  mayHavePrefix,
-  nameUnpacked,
-  nameUnrotated,
-} from "./names.ts";
+import { isEditorsFile, isLogName, isPutAside, mayHavePrefix, nameUnpacked } from "./names.ts";
 import { isBinary, isHeader, listRecords, mayHaveRecords, readFirstLines } from "./records.ts";
+import { nameUnrotated } from "./rotation.ts";
 
 /** Decides for the other files below one folder. It reads each trace at most once. */
 export class PartFinder {

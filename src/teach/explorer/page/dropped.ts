@@ -2,6 +2,7 @@
 import {
   hasTraceExtension,
   isTraceInFolder,
+  mayHaveTrace,
   type Source,
 } from "../../../../trace-check/browser.ts";
 
@@ -46,12 +47,21 @@ async function tracesBelow(folder: DroppedFolder, path: string): Promise<readonl
     const childPath = `${path}/${child.name}`;
     if ("children" in child) {
       sources.push(...(await tracesBelow(child, childPath)));
-    } else if (hasTraceExtension(child.name)) {
-      const source = await sourceOf(await child.file(), childPath);
-      if (await isTraceInFolder(source, (other) => paths.has(other))) sources.push(source);
+    } else {
+      const source = await openInFolder(await child.file(), childPath, paths);
+      if (source !== null) sources.push(source);
     }
   }
   return sources;
+}
+
+/** Null for a file without a trace, and for a packed copy beside its original. */
+async function openInFolder(file: File, path: string, paths: ReadonlySet<string>) {
+  if (path.endsWith(".gz") && paths.has(path.slice(0, -".gz".length))) return null;
+  if (await mayHaveTrace(path, (bytes) => file.slice(0, bytes).text()))
+    return await sourceOf(file, path);
+  const source = hasTraceExtension(path) ? await sourceOf(file, path) : null;
+  return source !== null && (await isTraceInFolder(source, () => false)) ? source : null;
 }
 
 function itemOfHandle(handle: FileSystemHandle): Item {
