@@ -36,8 +36,8 @@ export interface SearchOptions {
 export interface ShortRun {
   readonly first: Found;
   readonly best: Found;
-  /** The file that plays it again. */
-  readonly replay: string;
+  /** The file that plays it again. There is none if it would pass each time, with the bug. */
+  readonly replay: string | undefined;
   /** Whether that file has given the same cause, or undefined if it was not played. */
   readonly hasRepeated: boolean | undefined;
 }
@@ -94,12 +94,14 @@ export class Search {
     const trace = this.#bestRun?.recording?.moveTo(`${stem}-short`);
     rmSync(this.folder, { recursive: true });
     if (trace !== undefined) await checker.putFirst(trace);
-    const replay = `${stem}.replay`;
-    writeFileSync(
-      replay,
-      writeTape(best.tape, settings.names, `It was red by ${this.#cause.name}.`),
-    );
-    return { first: this.#first, best, replay, hasRepeated: this.#hasRepeated };
+
+    const hasRepeated = this.#hasRepeated;
+    const isUseless = hasRepeated === false && settings.clock === "seeded";
+    const replay = isUseless ? undefined : `${stem}.replay`;
+    const doubt = hasRepeated ? "" : " This file has not repeated that.";
+    const remark = `It was red by ${this.#cause.name}.${doubt}`;
+    if (replay !== undefined) writeFileSync(replay, writeTape(best.tape, settings.names, remark));
+    return { first: this.#first, best, replay, hasRepeated };
   }
 
   *#chooseTries(): Tries {

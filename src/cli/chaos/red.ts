@@ -38,7 +38,7 @@ export function describeRed(ending: Ending | undefined, options: RedOptions) {
     ...(short ? describeShort(short, options.settings) : []),
     `The traces and their steps are in ${options.folder}`,
     ...describeRepeats(red, options),
-    ...(short ? [`To play the short run, put LOCKSTEP_REPLAY=${short.replay} there.`] : []),
+    ...(short ? describeReplay(short) : []),
     ...(run
       ? [
           `To draw it: ${makeRunnable(`lockstep check --open ${quotedAll([...options.settings.check, options.folder])}`)}`,
@@ -70,6 +70,15 @@ function describeRepeats(red: Ending["red"], { settings, replays }: RedOptions):
     `To repeat it, put ${first.setting} before your test's command.`,
     ...others.map(({ name, setting }) => `For ${name}, put ${setting} there.`),
     REPEATS[settings.clock],
+  ];
+}
+
+function describeReplay({ replay, hasRepeated }: ShortRun): readonly string[] {
+  if (replay === undefined)
+    return ["No replay was red. To look for one for longer, add LOCKSTEP_SHRINK=60s."];
+  return [
+    `To play the short run, put LOCKSTEP_REPLAY=${replay} there.`,
+    ...(hasRepeated ? [] : ["That replay may pass although the bug is still there."]),
   ];
 }
 

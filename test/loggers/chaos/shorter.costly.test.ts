@@ -1,5 +1,5 @@
 /** A red chaos test leaves a replay, which is red until the Raft is repaired. */
-import { writeFileSync } from "node:fs";
+import { globSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { run } from "../wire/folder.ts";
@@ -29,4 +29,17 @@ test("the replay of a red test is red by the same rule, and green after the repa
   const repaired = run(command, createFolder(), { LOCKSTEP_REPLAY });
   expect(repaired.status, repaired.output).toBe(0);
   expect(repaired.output).toContain("PASSED");
+});
+
+// A replay has only a part of the chance of its seed. That of seed 3 does not reach the bug.
+test("a replay that passes with the bug is neither written nor advised", () => {
+  const folder = createFolder();
+  edit(folder, EXAMPLES.python.raft, BUGS["one vote in a term"].python);
+
+  const env = { LOCKSTEP_SEEDS: "3", LOCKSTEP_SHRINK: "0.001s" };
+  const { status, output } = run(EXAMPLES.python.command, folder, env);
+
+  expect([status, output]).toEqual([1, expect.stringContaining("No replay was red.")]);
+  expect(output).not.toContain("LOCKSTEP_REPLAY");
+  expect(globSync("traces/**/*.replay", { cwd: folder })).toEqual([]);
 });
