@@ -45,8 +45,9 @@ async function expectFuzzedToPass(argsOf: (folder: string) => Promise<readonly s
   });
 }
 
+/** These libraries forward a command to the leader, and the network may repeat that message. */
 const adapter = (build: (folder: string) => Promise<string>) => async (folder: string) =>
-  ["--exec", `"${await build(folder)}"`, "--timeout", "60"] as const;
+  ["--exec", `"${await build(folder)}"`, "--timeout", "60", "--allow", "forwardedTwice"] as const;
 
 test("fuzzed runs of our core", LONG, () => expectFuzzedToPass(async () => []));
 
