@@ -96,6 +96,7 @@ describe.skipIf(CHROMIUM === null)(`opened files in Chromium${WITHOUT_CHROMIUM}`
       "run.data": BAD,
       "notes.md": `It has failed:\n${BAD}`,
       "raft.log.1": BAD.slice(BAD.indexOf("\n") + 1),
+      "good.ndjson.1": '{"server":"n1","out":{"kind":"vote","epoch":1}}\n',
       "broken.log": BAD.replace("{", "{,"),
       "raft.log.zst": zstdCompressSync(BAD),
     };

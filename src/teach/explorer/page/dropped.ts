@@ -47,12 +47,19 @@ async function tracesBelow(folder: DroppedFolder, path: string): Promise<readonl
     const childPath = `${path}/${child.name}`;
     if ("children" in child) {
       sources.push(...(await tracesBelow(child, childPath)));
+    } else if (sources.some(({ file }) => isRotationOf(file, childPath))) {
+      sources.push(await sourceOf(await child.file(), childPath));
     } else {
       const source = await openInFolder(await child.file(), childPath, paths);
       if (source !== null) sources.push(source);
     }
   }
   return sources;
+}
+
+/** Such as raft.log.1 of raft.log. Only its name shows that, if its fields have unusual names. */
+function isRotationOf(trace: string, path: string): boolean {
+  return path.startsWith(trace) && /^[._-]\d[\d_.:TZ-]*$/.test(path.slice(trace.length));
 }
 
 /** Null for a file without a trace, and for a packed copy beside its original. */
