@@ -107,7 +107,7 @@ modules that spec/tlaps/checked.json has unchanged, and adds the others.`,
     "lockstep prove Raft --forget VoteIsFree",
   ],
   exitCodes: `0 every obligation is proved; 1 one is not, cvc5 does not confirm one, or a
-changed axiom has had no --recheck; 2 bad usage, or a module or code that the prover cannot
+changed axiom needs --recheck; 2 bad usage, or a module or code that the prover cannot
 translate; 3 there is no Java, TLC, z3, cvc5 or tlapm, or a solver does not answer.`,
 };
 

@@ -75,7 +75,7 @@ function describeRepeats(red: Ending["red"], { settings, replays }: RedOptions):
 
 function describeReplay({ replay, hasRepeated }: ShortRun): readonly string[] {
   if (replay === undefined)
-    return ["No replay was red. To look for one for longer, add LOCKSTEP_SHRINK=60s."];
+    return ["No replay has repeated the failure. To search for longer, add LOCKSTEP_SHRINK=60s."];
   return [
     `To play the short run, put LOCKSTEP_REPLAY=${replay} there.`,
     ...(hasRepeated ? [] : ["That replay may pass although the bug is still there."]),

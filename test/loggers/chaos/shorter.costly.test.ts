@@ -39,7 +39,7 @@ test("a replay that passes with the bug is neither written nor advised", () => {
   const env = { LOCKSTEP_SEEDS: "3", LOCKSTEP_SHRINK: "0.001s" };
   const { status, output } = run(EXAMPLES.python.command, folder, env);
 
-  expect([status, output]).toEqual([1, expect.stringContaining("No replay was red.")]);
+  expect([status, output]).toEqual([1, expect.stringContaining("No replay has repeated")]);
   expect(output).not.toContain("LOCKSTEP_REPLAY");
   expect(globSync("traces/**/*.replay", { cwd: folder })).toEqual([]);
 });
