@@ -43,7 +43,7 @@ export const OF_TEST = {
     "No member has followed its leader without a fault",
   ),
   UnplugWorks: effect("unplug", "unplug", "No server has stayed silent without power"),
-  RetryWorks: effect("retry", "retry", "No command was acknowledged after its retry"),
+  RetryWorks: effect("retry", "retry", "No leader has acknowledged a command for a second time"),
 } as const satisfies Record<Exclude<ObligationName, keyof typeof OF_RUN>, Row> &
   Partial<Record<ObligationName, Row>>;
 
@@ -61,7 +61,7 @@ function demand({ totals, isClosed }: TestEvidence, isShown: boolean, text: stri
   return isFinal ? [{ text: `${text} in ${counted(totals.runs, "run")}` }] : OPEN;
 }
 
-function effect(offer: Offer, name: Effect | "retry", text: string): Row {
+function effect(offer: Offer, name: Effect, text: string): Row {
   return (test) => {
     const { settings, effects } = test.totals;
     return settings.offers.includes(offer) ? demand(test, effects.has(name), text) : NOT_OWED;

@@ -35,7 +35,7 @@ export class Totals {
   /** By the number of servers: whether such a run has reached its end. */
   readonly sizes = new Map<number, boolean>();
   readonly answers = { propose: 0, read: 0, inspect: 0 };
-  readonly effects = new Set<Effect | "retry">();
+  readonly effects = new Set<Effect>();
   readonly situations = new Map<PlannedSituation, number>();
   readonly crossings = countNoCrossings();
   readonly timeouts: number[] = [];
@@ -66,10 +66,8 @@ export class Totals {
     }
     this.sizes.set(servers.length, plan.hasRecovered || this.sizes.get(servers.length) === true);
 
-    for (const { kind, answer, tries, outcome } of requests.all) {
+    for (const { kind, answer } of requests.all)
       if (answer && kind !== "add" && kind !== "remove") this.answers[kind]++;
-      if (tries > 1 && outcome === "answered") this.effects.add("retry");
-    }
     for (const effect of effects.shown) this.effects.add(effect);
     for (const [name, count] of effects.situations)
       this.situations.set(name, (this.situations.get(name) ?? 0) + count);

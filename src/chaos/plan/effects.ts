@@ -2,8 +2,8 @@
 import type { Members, Message } from "./message.ts";
 import type { Server } from "./server.ts";
 
-/** The steps whose effect no answer shows. */
-export type Effect = "compact" | "add" | "remove" | "transfer" | "unplug";
+/** The offered steps that must be seen to work. */
+export type Effect = "compact" | "add" | "remove" | "transfer" | "unplug" | "retry";
 
 /** Each situation in words, with the offer that it needs. */
 export const PLANNED_SITUATIONS = {

@@ -36,12 +36,17 @@ class Tries {
     this.#calm = calm;
   }
 
+  /** Only this retry is evidence. One under faults may reach a server that has not run its command. */
   *retry(): Steps {
     const cluster = this.#cluster;
-    const request = cluster.requests.all.findLast((it) => it.kind === "propose" && it.answer);
+    // After several tries, a late answer could be that of an earlier one.
+    const request = cluster.requests.all.findLast(
+      ({ kind, answer, tries }) => kind === "propose" && answer && tries === 1,
+    );
     if (request === undefined) return;
     yield* cluster.ask("propose", cluster.leader, request.id);
     yield* this.#waitFor(REPAIR, () => request.outcome !== undefined);
+    if (request.tries > 1 && request.outcome === "answered") cluster.effects.shown.add("retry");
   }
 
   *compact(): Steps {

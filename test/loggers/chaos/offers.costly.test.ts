@@ -26,12 +26,12 @@ const BUGS = [
   ["ReadsAloneAtOnce", "alone read", "4", "ReadIsFresh"],
   ["DropsEarlyReads", "read", "1-3", "RequestsEnd"],
   ["IgnoresAdd", "members", "1-6", "AddWorks"],
+  ["RejectsRetries", "retry", "1-6", "RetryWorks"],
   ["IgnoresTransfer", "transfer", "1-6", "TransferWorks"],
   ["IgnoresCompact", "compact", "1-6", "CompactWorks"],
-  ["RejectsRetries", "retry", "1-6", "RetryWorks"],
 ] as const;
 
-test.for(sample(BUGS, (_, at) => at < 5))("%s with %s is red", ([raft, offers, seeds, rule]) => {
+test.for(sample(BUGS, (_, at) => at < 6))("%s with %s is red", ([raft, offers, seeds, rule]) => {
   const { status, output } = play(raft, [offers], seeds);
   expect(output).toMatch(new RegExp(`\nFAILED {2}.*\\(${rule}\\)`));
   expect(status).toBe(1);
