@@ -2,6 +2,9 @@ import { BaseSequencer, type TestSpecification } from "vitest/node";
 
 /** The files that take minutes in the long run. The tables of times-reporter.ts show them. */
 export const LONGEST = [
+  "test/loggers/chaos/small-rafts.long.test.ts",
+  "test/spec/first/designs.long.test.ts",
+  "test/spec/first/extensions.long.test.ts",
   "test/tools/wrong-edits.long.test.ts",
   "test/spec/edits.long.test.ts",
   "test/cli/bench/small.test.ts",
