@@ -94,6 +94,11 @@ export function readSettings(options: unknown): Settings {
     );
   if (!isListOf(offers, (it): it is Offer => OFFERS.includes(it as Offer)))
     reject("offers", offers, `Give a list with some of ${OFFERS.join(", ")}`);
+  // With sessions a log may have a command twice, so the applied lines cannot show a second run.
+  if (offers.includes("retry") && !offers.includes("inspect") && !offers.includes("read"))
+    throw new ClientMistake(
+      'The offer "retry" needs "inspect" or "read", because only a state shows that a command ran twice. Offer one of them too.',
+    );
   if (!isListOf(check, (it) => typeof it === "string"))
     reject("check", check, 'Give a list of arguments, such as ["--mapping", "raft.mapping"]');
   if (!isObject(header)) reject("header", header, 'Give its fields, such as {"firstIndex": 0}');

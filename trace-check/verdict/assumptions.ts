@@ -124,7 +124,8 @@ export const ASSUMPTIONS: Readonly<Record<AssumptionName, Description>> = {
     seen: "a state machine skips an entry that no line shows",
     safe: "that entry is a no-op, which its leader never had to send",
     bug: "a state machine skips a command",
-    remedy: "Log the empty entries as applied too",
+    remedy:
+      "Log the empty entries as applied too. In a chaos test, keep no write from after the step unplug",
   },
   forwardedTwice: {
     seen: "a forwarded command is committed more often than it was requested",

@@ -137,7 +137,8 @@ function weighEnds({ plan }: RunEvidence): Standing {
   const { steady, abandoned, haveWaited } = plan.recovery.clients;
   if (steady === undefined || abandoned.length === 0) return haveWaited ? SHOWN : OPEN;
   const { name } = steady.server;
-  const text = `${name} led for ${counted(steady.waits, "wait")} without a fault. It got ${someOf(abandoned.map(({ id }) => id))} as the leader, and gave no result and no error`;
+  const requests = abandoned.map(({ id, tries }) => (tries > 1 ? `a retry of ${id}` : id));
+  const text = `${name} led for ${counted(steady.waits, "wait")} without a fault. It got ${someOf(requests)} as the leader, and gave no result and no error`;
   return [{ text, server: name }];
 }
 
@@ -170,11 +171,12 @@ function weighAnswers({ plan: { cluster, hasRecovered, isEnding } }: RunEvidence
   // Until each member has caught up, the server that has applied it may have logged nothing.
   if (!hasRecovered || !isEnding) return OPEN;
   if (lost?.answer === undefined) return SHOWN;
-  const { name } = lost.answer.server;
+  const { servers } = lost.answer;
+  const name = servers.join(" or ");
   const more =
     others.length === 0 ? "" : `. The same holds for ${counted(others.length, "more command")}`;
   const text = `${name} acknowledged ${lost.id}. Later commands were applied, and no server has applied ${lost.id}${more}`;
-  return [{ text, server: name }];
+  return [servers.length === 1 ? { text, server: name } : { text, subject: name }];
 }
 
 function weighRepeats({ plan: { cluster, isEnding } }: RunEvidence): Standing {

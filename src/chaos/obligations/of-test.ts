@@ -43,7 +43,11 @@ export const OF_TEST = {
     "No member has followed its leader without a fault",
   ),
   UnplugWorks: effect("unplug", "unplug", "No server has stayed silent without power"),
-  RetryWorks: effect("retry", "retry", "No leader has acknowledged a command for a second time"),
+  RetryWorks: effect(
+    "retry",
+    "retry",
+    "No leader has acknowledged each repeated command, before and after a restart,",
+  ),
 } as const satisfies Record<Exclude<ObligationName, keyof typeof OF_RUN>, Row> &
   Partial<Record<ObligationName, Row>>;
 

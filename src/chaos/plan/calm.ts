@@ -77,6 +77,11 @@ export class Calm {
     yield* cluster.wait();
   }
 
+  /** Waits so long, or until the condition holds. */
+  *waitFor(waits: number, isDone = () => false): Steps {
+    for (let left = waits; left > 0 && !isDone(); left--) yield* this.wait();
+  }
+
   /** Waits until the group has reached the goal, or until it is clear that it will not. */
   *persist(group: readonly Server[], { listBehind, index, ask }: Goal): Steps<Hindrance> {
     const cluster = this.#cluster;

@@ -7,7 +7,7 @@ import { Logs } from "./logs.ts";
 import type { Members } from "./message.ts";
 import { Network } from "./network.ts";
 import { chooseRates, happens, type Rates } from "./rates.ts";
-import { Requests } from "./requests.ts";
+import { type Request, Requests } from "./requests.ts";
 import { Server } from "./server.ts";
 import type { Shape, StepKind } from "./tape.ts";
 
@@ -139,10 +139,11 @@ export class Cluster {
    *
    * @param id by default a new one. That of an earlier proposal makes it a retry.
    */
-  *ask(kind: RequestKind, server: Server, id?: string): Steps {
-    if (!server.runs || (kind !== "propose" && !this.isOffered(kind))) return;
-    const { id: command, tries } = this.requests.open(kind, server, this, id);
-    yield { kind, server, command, isRetry: tries > 1 };
+  *ask(kind: RequestKind, server: Server, id?: string): Steps<Request | undefined> {
+    if (!server.runs || (kind !== "propose" && !this.isOffered(kind))) return undefined;
+    const request = this.requests.open(kind, server, this, id);
+    yield { kind, server, command: request.id, isRetry: request.tries > 1 };
+    return request;
   }
 
   /** Asks a server to add or to remove a voter. */

@@ -7,6 +7,7 @@ import type { Cluster, Steps } from "./cluster.ts";
 import { SILENCE } from "./effects.ts";
 import { hasTakenEffect, isVoter } from "./members.ts";
 import { listMembers } from "./quorums.ts";
+import { tryRetries } from "./retries.ts";
 import type { Server } from "./server.ts";
 import { COMMIT, ELECTION, REPAIR } from "./traffic.ts";
 
@@ -17,7 +18,7 @@ const COMMANDS_BEFORE_SNAPSHOT = 6;
 export function* tryOffers(cluster: Cluster, calm: Calm): Steps {
   const { shown } = cluster.effects;
   const tries = new Tries(cluster, calm);
-  if (cluster.isOffered("retry")) yield* tries.retry();
+  if (cluster.isOffered("retry")) yield* tryRetries(cluster, calm);
   if (cluster.servers.length === 1) return;
   if (cluster.isOffered("compact") && !shown.has("compact")) yield* tries.compact();
   // It takes long, so the smallest cluster is enough.
@@ -36,19 +37,6 @@ class Tries {
     this.#calm = calm;
   }
 
-  /** Only this retry is evidence. One under faults may reach a server that has not run its command. */
-  *retry(): Steps {
-    const cluster = this.#cluster;
-    // After several tries, a late answer could be that of an earlier one.
-    const request = cluster.requests.all.findLast(
-      ({ kind, answer, tries }) => kind === "propose" && answer && tries === 1,
-    );
-    if (request === undefined) return;
-    yield* cluster.ask("propose", cluster.leader, request.id);
-    yield* this.#waitFor(REPAIR, () => request.outcome !== undefined);
-    if (request.tries > 1 && request.outcome === "answered") cluster.effects.shown.add("retry");
-  }
-
   *compact(): Steps {
     const cluster = this.#cluster;
     const follower = this.#listFollowers().at(-1);
@@ -56,28 +44,31 @@ class Tries {
     yield* cluster.stop([follower]);
     for (let left = COMMANDS_BEFORE_SNAPSHOT; left > 0; left--)
       yield* cluster.ask("propose", cluster.leader);
-    yield* this.#waitFor(COMMIT);
+    yield* this.#calm.waitFor(COMMIT);
     yield* cluster.compact(cluster.leader);
-    yield* this.#waitFor(COMMIT);
+    yield* this.#calm.waitFor(COMMIT);
     yield* cluster.start([follower]);
-    yield* this.#waitFor(ELECTION, () => cluster.effects.shown.has("compact"));
+    yield* this.#calm.waitFor(ELECTION, () => cluster.effects.shown.has("compact"));
   }
 
   *unplug(): Steps {
     const follower = this.#listFollowers().slice(-1);
     yield* this.#cluster.stop(follower, "unplug");
-    yield* this.#waitFor(SILENCE);
+    yield* this.#calm.waitFor(SILENCE);
     yield* this.#cluster.start(follower);
   }
 
   *transfer(): Steps {
     const cluster = this.#cluster;
-    yield* this.#waitFor(ELECTION, () => findLeader(cluster, listMembers(cluster)) !== undefined);
+    yield* this.#calm.waitFor(
+      ELECTION,
+      () => findLeader(cluster, listMembers(cluster)) !== undefined,
+    );
     const [{ leader: server, leaderTerm }, [member]] = [cluster, this.#listFollowers()];
     if (member === undefined || !server.runs) return;
     this.#calm.awaitLeader();
     yield { kind: "transfer", server, member };
-    yield* this.#waitFor(ELECTION, () => cluster.leaderTerm > leaderTerm);
+    yield* this.#calm.waitFor(ELECTION, () => cluster.leaderTerm > leaderTerm);
     if (cluster.leader === member) cluster.effects.shown.add("transfer");
   }
 
@@ -99,7 +90,7 @@ class Tries {
       for (let tries = 0; tries < 3 && !isDone(); tries++) {
         yield* cluster.ask("propose", cluster.leader);
         yield* cluster.change(kind, cluster.leader, member);
-        yield* this.#waitFor(REPAIR, isDone);
+        yield* this.#calm.waitFor(REPAIR, isDone);
       }
       if (!isDone()) return;
     }
@@ -111,9 +102,5 @@ class Tries {
     return cluster
       .others(cluster.leader)
       .filter((it) => isVoter(cluster, it) && !cluster.settings.witnesses.includes(it.name));
-  }
-
-  *#waitFor(waits: number, isDone = () => false): Steps {
-    for (let left = waits; left > 0 && !isDone(); left--) yield* this.#calm.wait();
   }
 }

@@ -27,8 +27,10 @@ export interface Request {
   way: Way | undefined;
   /** Whether an applied value has it beside another command's name, so that it may be either. */
   isUnclear: boolean;
-  /** At its first success: who answered, and the number of the newest request. */
-  answer: { readonly server: Server; readonly newest: number } | undefined;
+  /** The names of the servers that have got it. A test does not say which of them answers. */
+  readonly askedServers: Set<string>;
+  /** At its first success: who may have answered, and the number of the newest request. */
+  answer: { readonly servers: readonly string[]; readonly newest: number } | undefined;
   /** The indexes at which it was applied. */
   readonly indexes: Set<number>;
   /** How often one state has it, at most, and that state's server. */
@@ -69,6 +71,7 @@ export class Requests {
     const reign = server === leader && server.role === "leader" ? leaderTerm : undefined;
     const thisTry = { server, askedAt: now, isCalm: !network.isFaulty, reign, outcome: undefined };
     const earlier = id === undefined ? undefined : this.#byId.get(id);
+    earlier?.askedServers.add(server.name);
     if (earlier !== undefined) return Object.assign(earlier, thisTry, { tries: earlier.tries + 1 });
 
     const request: Request = {
@@ -80,6 +83,7 @@ export class Requests {
       isRefused: false,
       way: undefined,
       isUnclear: false,
+      askedServers: new Set([server.name]),
       answer: undefined,
       indexes: new Set(),
       inState: undefined,
@@ -92,7 +96,8 @@ export class Requests {
   end(request: Request, outcome: Outcome): void {
     if (request.outcome !== "answered") request.outcome = outcome;
     request.isRefused ||= outcome === "refused" && request.tries === 1;
-    if (outcome === "answered") request.answer ??= { server: request.server, newest: this.newest };
+    if (outcome === "answered")
+      request.answer ??= { servers: [...request.askedServers], newest: this.newest };
   }
 
   /** A message of this step may arrive twice. */

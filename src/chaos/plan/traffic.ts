@@ -2,6 +2,7 @@
 import type { Cluster, Steps } from "./cluster.ts";
 import { findCommitted } from "./quorums.ts";
 import { happens } from "./rates.ts";
+import { isShown } from "./requests.ts";
 
 /** In waits: long enough for an election with a few split votes. */
 export const ELECTION = 40;
@@ -14,7 +15,7 @@ export const COMMIT = 5;
 const MEMBERS_RATE = 3;
 /** Each transfer ends a term, and other faults need some long ones. */
 const TRANSFER_RATE = 1;
-/** A retry is of one of so many latest commands. */
+/** Half of the retries are of one of so many latest commands. */
 const RECENT = 4;
 
 /** Waits so long, or until the condition holds or the faults end. */
@@ -87,9 +88,11 @@ function* transfer(cluster: Cluster): Steps {
 function* retry(cluster: Cluster): Steps {
   const { random, rates, requests } = cluster;
   if (!cluster.isOffered("retry") || !happens(random, rates.propose / 3)) return;
-  const recent = requests.all.filter((it) => it.kind === "propose" && !it.isRefused).slice(-RECENT);
-  if (recent.length === 0) return;
-  const [{ id, server: first }, server] = [random.pick(recent), cluster.chooseServer()];
+  const earlier = requests.all.filter((it) => it.kind === "propose" && !it.isRefused);
+  // A snapshot or a restart may have lost the session of an old one.
+  const choice = happens(random, 50) ? earlier.slice(-RECENT) : earlier.filter(isShown);
+  if (choice.length === 0) return;
+  const [{ id, server: first }, server] = [random.pick(choice), cluster.chooseServer()];
   if (server !== first && server.runs) cluster.effects.count("retryElsewhere");
   yield* cluster.ask("propose", server, id);
 }

@@ -20,18 +20,32 @@ test("a correct Raft is green with all offers, and each takes effect", () => {
     expect(output).toMatch(new RegExp(`\\d {2}${situation}`));
 });
 
+test.for(["KeepsSessions", "AnswersLate"])("the retries of %s are green", (raft) => {
+  const { status, output } = play(raft, ["retry inspect compact"], "1-2");
+  expect(status, output).toBe(0);
+  expect(output).toMatch(/took effect: .*retry\n/);
+});
+
+test("retries need a state, which alone shows a second run", () => {
+  const { status, output } = play("HasNoSessions", ["retry"], "1");
+  expect(output).toContain('The offer "retry" needs "inspect" or "read"');
+  expect(status).not.toBe(0);
+});
+
 const BUGS = [
   ["HasNoSessions", "retry inspect", "1", "CommandRunsOnce"],
   ["AppendsAgain", "inspect", "1-6", "CommandRunsOnce"],
   ["ReadsAloneAtOnce", "alone read", "4", "ReadIsFresh"],
   ["DropsEarlyReads", "read", "1-3", "RequestsEnd"],
   ["IgnoresAdd", "members", "1-6", "AddWorks"],
-  ["RejectsRetries", "retry", "1-6", "RetryWorks"],
+  ["RejectsOldRetries", "retry inspect", "1-6", "RetryWorks"],
+  ["ForgetsSessions", "retry inspect compact", "1", "CommandRunsOnce"],
+  ["RejectsRetries", "retry inspect", "1-6", "RetryWorks"],
   ["IgnoresTransfer", "transfer", "1-6", "TransferWorks"],
   ["IgnoresCompact", "compact", "1-6", "CompactWorks"],
 ] as const;
 
-test.for(sample(BUGS, (_, at) => at < 6))("%s with %s is red", ([raft, offers, seeds, rule]) => {
+test.for(sample(BUGS, (_, at) => at < 7))("%s with %s is red", ([raft, offers, seeds, rule]) => {
   const { status, output } = play(raft, [offers], seeds);
   expect(output).toMatch(new RegExp(`\nFAILED {2}.*\\(${rule}\\)`));
   expect(status).toBe(1);

@@ -1,4 +1,4 @@
-"""python3 whole.py CLASS OFFER... runs a class of this file in simulated time. Each but Server has one bug."""
+"""python3 whole.py CLASS OFFER... runs a class of this file in simulated time. Each has one bug, unless it says that it is correct."""
 
 import collections
 import random
@@ -32,6 +32,58 @@ class HasNoSessions(Server):
 class RejectsRetries(Server):
     def propose(self, command):
         self.host.refused(command) if command in self.state else super().propose(command)
+
+
+class RejectsOldRetries(Server):
+    """It knows only the results of the commands that it has got since its start."""
+
+    got = ()
+
+    def propose(self, command):
+        if command in self.state and command not in self.got:
+            return self.host.refused(command)
+        self.got = (*self.got, command)
+        super().propose(command)
+
+
+class ForgetsSessions(Server):
+    """Only the leader looks for repeats, and a restart loses the sessions that its snapshot had."""
+
+    execute = HasNoSessions.execute
+
+    def __init__(self, *arguments):
+        super().__init__(*arguments)
+        self.forgotten = set(self.state)
+
+    def propose(self, command):
+        if command in self.state and command not in self.forgotten:
+            self.host.answered(command)
+        elif self.role != "leader" or all(it["command"] != command for it in self.log):
+            super().propose(command)
+        else:
+            self.host.refused(command)
+
+
+class KeepsSessions(ForgetsSessions):
+    """The correct twin."""
+
+    def __init__(self, *arguments):
+        super().__init__(*arguments)
+        self.forgotten = set()
+
+
+class AnswersLate(Server):
+    """Correct: each answer to a command takes three election timeouts."""
+
+    def __init__(self, me, voters, disk, host, now):
+        self.late, self.answer = [], host.answered
+        answered = lambda id, *state: self.answer(id, *state) if state else self.late.append((self.now + 3, id))
+        super().__init__(me, voters, disk, types.SimpleNamespace(**{**vars(host), "answered": answered}), now)
+
+    def tick(self, now):
+        super().tick(now)
+        while self.late and self.late[0][0] <= now:
+            self.answer(self.late.pop(0)[1])
 
 
 class ReadsAloneAtOnce(Server):

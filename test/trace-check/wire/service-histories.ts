@@ -17,11 +17,12 @@ export function parseLine(text: string) {
 
 /** The result for a trace with these lines `chaos`. */
 export function checkLines(lines: readonly unknown[]) {
-  const all = [
-    ...OPENING.map((it) => JSON.parse(it)),
-    ...lines.map((chaos) => ({ server: "n1", chaos })),
-  ];
-  return checkTraces({ lines: all });
+  return checkAfterOpening(lines.map((chaos) => ({ server: "n1", chaos })));
+}
+
+/** The result for a trace that ends in these lines. */
+export function checkAfterOpening(lines: readonly object[]) {
+  return checkTraces({ lines: [...OPENING.map((it) => JSON.parse(it)), ...lines] });
 }
 
 /** The sorted names of the rules that a history breaks. */

@@ -1,6 +1,6 @@
 /** What the clients of a chaos test may see, each beside its unsafe twin. */
 import { expect, test } from "vitest";
-import { checkLines, listBroken } from "./service-histories.ts";
+import { checkAfterOpening, checkLines, listBroken } from "./service-histories.ts";
 
 test.for([
   [
@@ -55,6 +55,30 @@ test.for([
   expect(await listBroken(safe.split(", "))).toEqual([]);
   expect(await listBroken(unsafe.split(", "))).toEqual([rule]);
 });
+
+test.for([
+  ["before", 1, "n1 or n2 acknowledged c1"],
+  ["after", 2, "n1 acknowledged c1"],
+] as const)(
+  "with a retry %s its answer, a lost command names who may have answered",
+  async ([, at, text]) => {
+    const history = [
+      { propose: "c1" },
+      { answered: "c1" },
+      { propose: "c2" },
+      { inspect: "i1" },
+      { answered: "i1", state: ["c2"] },
+    ].map((chaos) => ({ server: "n1", chaos }));
+    const { rows } = await checkAfterOpening([
+      ...history.slice(0, at),
+      { server: "n2", chaos: { retry: "c1" } },
+      ...history.slice(at),
+    ]);
+    expect(rows).toMatchObject([
+      { causes: [{ name: "KeepsAnswer", text: expect.stringMatching(`^${text}`) }] },
+    ]);
+  },
+);
 
 test.for([
   [[{ answered: "c1" }], "no earlier line of this file asks for c1"],

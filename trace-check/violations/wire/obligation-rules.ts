@@ -126,9 +126,9 @@ export const SERVICE_RULES = {
     reads: OF_MESSAGES,
     section: "8",
     offence: "ran a command twice",
-    sentence: "A command must run once, unless the network has repeated it.",
+    sentence: 'A command must run once. Without the offer "retry", the network may repeat one.',
     instead:
-      "A leader should append each request once. With sessions, a retry should get the old answer.",
+      "A leader should append each request once. With sessions, a retry should get the old answer, also after a restart or a snapshot.",
   },
   ReadWorks: offer(
     "ReadWorks",
@@ -175,8 +175,8 @@ export const SERVICE_RULES = {
   RetryWorks: offer(
     "RetryWorks",
     "retry",
-    "succeed for a command that has run",
-    "Answer a repeated command as its first try was answered.",
+    "succeed for a command that has run, also after a restart",
+    "Answer a repeated command as its first try was answered, also at another leader and behind a snapshot.",
   ),
   SeedIsDecided: wiring(
     "has starved",

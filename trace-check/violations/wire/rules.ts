@@ -204,7 +204,7 @@ export const WIRE_RULES = {
       "A server must apply entries in the order of their indexes, each one once, and skip no command.",
     instead:
       "One thread should apply the entries. lastApplied should go back only in a restart, or to a snapshot.",
-    hint: 'Log each applied entry once, in the thread that applies it. Log "restarted" when a server starts again.',
+    hint: 'Log each applied entry once, in the thread that applies it. That includes a retry that your state machine drops. Log "restarted" when a server starts again.',
   },
   SnapshotHasVoters: {
     reads: ["sentLog", "voters"],

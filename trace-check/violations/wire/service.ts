@@ -17,7 +17,8 @@ const MAX_CAUSES = 1000;
 interface Request {
   readonly id: string;
   readonly kind: RequestKind | ChangeKind;
-  readonly server: string;
+  /** Those that have got it before its answer. No line says which of them has answered. */
+  readonly servers: Set<string>;
   readonly asked: At;
   answered?: At;
   refused?: At;
@@ -29,6 +30,10 @@ type Failure = Extract<Observation, { is: "failure" }>;
 
 /** An answered request. */
 type Answered = Request & { readonly answered: At };
+
+function nameServer({ servers }: Request): string {
+  return [...servers].join(" or ");
+}
 
 /** One history: the lines of one file, which are in the order of time. */
 class History {
@@ -46,9 +51,14 @@ class History {
   ask(id: string, kind: Request["kind"], { at, server }: ObservedEvent): void {
     if (this.#requests.has(id))
       throw new FormatError("chaos", `${id} is asked twice`, "Give each request an id of its own");
-    const request = { id, kind, server, asked: at };
+    const request = { id, kind, servers: new Set([server]), asked: at };
     this.#requests.set(id, request);
     this.#events.push({ request, isAnswer: false });
+  }
+
+  retry(id: string, server: string): void {
+    const request = this.#requests.get(id);
+    if (request?.answered === undefined) request?.servers.add(server);
   }
 
   reject(id: string, at: At): void {
@@ -106,9 +116,9 @@ class History {
         continue;
       }
 
-      const shows = `${view.server} shows ${JSON.stringify(command)} as command ${place + 1}`;
+      const shows = `${nameServer(view)} shows ${JSON.stringify(command)} as command ${place + 1}`;
       const fault = known
-        ? `and ${known.shownBy.server} has shown ${JSON.stringify(known.command)} there`
+        ? `and ${nameServer(known.shownBy)} has shown ${JSON.stringify(known.command)} there`
         : "which nobody has proposed";
       const evidence = known ? [known.shownBy.answered] : [];
       this.#add("OneHistory", view.answered, evidence, `${shows}, ${fault}`);
@@ -117,35 +127,41 @@ class History {
   }
 
   #loseAnswer(write: Answered, later: Request, shownBy: Answered): void {
-    const text = `${write.server} acknowledged ${write.id}. ${later.id} was proposed after that, and ${shownBy.server} shows it without ${write.id} before it`;
-    this.#add("KeepsAnswer", write.answered, [write.asked, later.asked, shownBy.answered], text);
+    const text = `${nameServer(write)} acknowledged ${write.id}. ${later.id} was proposed after that, and ${nameServer(shownBy)} shows it without ${write.id} before it`;
+    const evidence = [write.asked, later.asked, shownBy.answered];
+    const subject = write.servers.size > 1 ? nameServer(write) : undefined;
+    this.#add("KeepsAnswer", write.answered, evidence, text, subject);
   }
 
   #missAnswer(read: Answered, earlier: Answered): void {
-    const shows = `${read.server} answers the read ${read.id} with ${counted(read.length ?? 0, "command")}`;
+    const shows = `${nameServer(read)} answers the read ${read.id} with ${counted(read.length ?? 0, "command")}`;
     const lack =
       earlier.length === undefined
-        ? `That lacks ${earlier.id}, which ${earlier.server} had acknowledged before the read began`
-        : `${earlier.server} had shown ${earlier.length} before the read began`;
+        ? `That lacks ${earlier.id}, which ${nameServer(earlier)} had acknowledged before the read began`
+        : `${nameServer(earlier)} had shown ${earlier.length} before the read began`;
     this.#add("ReadIsFresh", read.answered, [earlier.answered, read.asked], `${shows}. ${lack}`);
   }
 
-  #checkRejection(
-    { id, server, asked, refused, answered }: Request,
-    shownBy: Answered | undefined,
-  ): void {
+  #checkRejection(request: Request, shownBy: Answered | undefined): void {
+    const { id, asked, refused, answered } = request;
     const ran = shownBy?.answered ?? answered;
     if (refused === undefined || ran === undefined) return;
     this.#add(
       "RefusedNeverRuns",
       refused,
       [asked, ran],
-      `${server} rejected ${id}, and yet it has run`,
+      `${nameServer(request)} rejected ${id}, and yet it has run`,
     );
   }
 
-  #add(rule: ServiceRuleName, at: At, evidence: readonly At[], text: string): void {
-    this.#findings.add({ rule, term: LAST_TERM, at, evidence, text });
+  #add(
+    rule: ServiceRuleName,
+    at: At,
+    evidence: readonly At[],
+    text: string,
+    subject?: string,
+  ): void {
+    this.#findings.add({ rule, term: LAST_TERM, at, evidence, text, subject });
   }
 
   #find(id: string): Request {
@@ -185,6 +201,7 @@ export class Service {
     const history = this.#histories.getOrInsertComputed(file, () => new History(this.#findings));
     if (it.is === "request") history.ask(it.id, it.kind, event);
     else if (it.is === "answer") history.answer(it.id, it.state, at);
+    else if (it.is === "retry") history.retry(it.id, event.server);
     else if (it.is === "rejection") history.reject(it.id, at);
     else if (it.is === "change") history.ask(it.id, it.kind, event);
     else if (it.is === "failure") this.#fail(it, event);
